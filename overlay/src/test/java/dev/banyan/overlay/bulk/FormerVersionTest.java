@@ -1,42 +1,26 @@
 package dev.banyan.overlay.bulk;
 
-import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.link.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A receiver whose directory has an earlier version of the file. */
-class FormerVersionTest {
+class FormerVersionTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 6 * 1024 * 1024 + 7;
 
-    @TempDir
-    Path root;
-
-    private final List<TransferNode> nodes = new ArrayList<>();
     private byte[] content;
     private Path original;
     private TransferNode source;
-
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
 
     @BeforeEach
     void startSource() throws IOException {
@@ -44,20 +28,6 @@ class FormerVersionTest {
         new Random(1).nextBytes(content);
         original = Files.write(root.resolve("file"), content);
         source = node("source");
-    }
-
-    @AfterEach
-    void everythingIsGivenBack() throws Exception {
-        for (TransferNode node : nodes) {
-            node.stop();
-        }
-        LeakWatch.assertNoLeaks();
-    }
-
-    private TransferNode node(String name) throws IOException {
-        TransferNode node = new TransferNode(name, CONFIG, root, EmulatedNetwork.NONE);
-        nodes.add(node);
-        return node;
     }
 
     private TransferNode nodeThatHas(String name, byte[] former) throws IOException {

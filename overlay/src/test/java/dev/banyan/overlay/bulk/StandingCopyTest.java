@@ -1,7 +1,6 @@
 package dev.banyan.overlay.bulk;
 
 import static dev.banyan.overlay.Patience.SOON;
-import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,6 @@ import dev.banyan.overlay.bulk.directory.InlineContent;
 import dev.banyan.overlay.bulk.store.FileOpener;
 import dev.banyan.overlay.bulk.store.ForwardingChannel;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.link.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,40 +16,25 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A receiver whose directory has a file of the name and size already. */
-class StandingCopyTest {
+class StandingCopyTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;
     private static final FileTime LONG_AGO = FileTime.from(Instant.parse("2020-02-02T20:20:20Z"));
 
-    @TempDir
-    Path root;
-
-    private final List<TransferNode> nodes = new ArrayList<>();
     private byte[] content;
     private Path original;
     private TransferNode source;
     private TransferNode member;
-
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
 
     @BeforeEach
     void startTwo() throws IOException {
@@ -60,20 +43,6 @@ class StandingCopyTest {
         original = Files.write(root.resolve("file"), content);
         source = node("source");
         member = node("member");
-    }
-
-    @AfterEach
-    void everythingIsGivenBack() throws Exception {
-        for (TransferNode node : nodes) {
-            node.stop();
-        }
-        LeakWatch.assertNoLeaks();
-    }
-
-    private TransferNode node(String name) throws IOException {
-        TransferNode node = new TransferNode(name, CONFIG, root, EmulatedNetwork.NONE);
-        nodes.add(node);
-        return node;
     }
 
     /** The member has a file of the name, written long ago. */
@@ -91,16 +60,6 @@ class StandingCopyTest {
     private static Object identity(Path file) throws IOException {
         return String.valueOf(
                 Files.readAttributes(file, BasicFileAttributes.class).fileKey());
-    }
-
-    private static void awaitVerified(TransferNode node) {
-        await(node.id.toString()).until(node::isVerified);
-    }
-
-    private static List<String> names(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
     }
 
     @Test

@@ -1,67 +1,36 @@
 package dev.banyan.overlay.bulk;
 
 import static dev.banyan.overlay.Patience.SOON;
-import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.link.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream on its way from its source to a chain of receivers, over real links and to real files. */
-class StreamedTransferTest {
+class StreamedTransferTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final long MOST_BYTES = 1L << 33;
 
-    @TempDir
-    Path root;
-
-    private final List<TransferNode> nodes = new ArrayList<>();
     private final byte[] content = new byte[200 * CHUNK_BYTES + 7];
     private TransferNode source;
     private TransferNode.Streamed stream;
-
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
 
     @BeforeEach
     void begin() throws IOException {
         new Random(1).nextBytes(content);
         source = node("source");
         stream = source.stream("file", CHUNK_BYTES, MOST_BYTES, 1);
-    }
-
-    @AfterEach
-    void everythingIsGivenBack() throws Exception {
-        for (TransferNode node : nodes) {
-            node.stop();
-        }
-        LeakWatch.assertNoLeaks();
-    }
-
-    private TransferNode node(String name) throws IOException {
-        TransferNode node = new TransferNode(name, CONFIG, root, EmulatedNetwork.NONE);
-        nodes.add(node);
-        return node;
     }
 
     private TransferNode receiver(String name, TransferNode parent) throws IOException {
@@ -78,12 +47,6 @@ class StreamedTransferTest {
         await(node.id.toString()).until(() -> node.snapshot().verifiedBytes() == bytes);
     }
 
-    private static List<String> names(TransferNode node) throws IOException {
-        try (Stream<Path> files = Files.list(node.directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 200 * CHUNK_BYTES, 200 * CHUNK_BYTES + 7})
     void arrivesWholeWhereverItEnds(int bytes) throws Exception {
@@ -96,7 +59,7 @@ class StreamedTransferTest {
         for (TransferNode node : List.of(first, second, late)) {
             await(node.id.toString()).until(node::isVerified);
             assertThat(Files.readAllBytes(node.file())).isEqualTo(Arrays.copyOf(content, bytes));
-            assertThat(names(node)).containsExactly("file");
+            assertThat(names(node.directory)).containsExactly("file");
             assertThat(node.snapshotAtEnd().fileBytes()).isEqualTo(bytes);
         }
     }
@@ -108,7 +71,7 @@ class StreamedTransferTest {
         append(0, 10 * CHUNK_BYTES + 100);
         awaitBytes(second, 10 * CHUNK_BYTES);
         assertThat(second.snapshot().fileBytes()).isEqualTo(10 * CHUNK_BYTES);
-        assertThat(names(second)).hasSize(2).allMatch(name -> name.startsWith(".file."));
+        assertThat(names(second.directory)).hasSize(2).allMatch(name -> name.startsWith(".file."));
 
         append(10 * CHUNK_BYTES + 100, content.length);
         stream.file().end();
@@ -126,7 +89,7 @@ class StreamedTransferTest {
         append(50 * CHUNK_BYTES, 90 * CHUNK_BYTES);
 
         TransferNode again = node("again");
-        for (String name : names(first)) {
+        for (String name : names(first.directory)) {
             Files.copy(first.directory.resolve(name), again.directory.resolve(name));
         }
         again.receive(stream.header(), source);
@@ -151,7 +114,7 @@ class StreamedTransferTest {
         TransferNode sender = node("source");
         TransferNode.Streamed next = sender.stream("file", CHUNK_BYTES, MOST_BYTES, 2);
         TransferNode again = node("again");
-        for (String name : names(first)) {
+        for (String name : names(first.directory)) {
             Files.copy(first.directory.resolve(name), again.directory.resolve(name));
         }
         next.file().append(ByteBuffer.wrap(content, 0, 30 * CHUNK_BYTES + 5));
@@ -170,7 +133,7 @@ class StreamedTransferTest {
         stream.file().end();
         await().until(member::isVerified);
         assertThat(member.snapshotAtEnd().stats().receivedBytes()).isZero();
-        assertThat(names(member)).containsExactly("file");
+        assertThat(names(member.directory)).containsExactly("file");
     }
 
     @ParameterizedTest
@@ -183,7 +146,7 @@ class StreamedTransferTest {
         stream.file().end();
         await().until(member::isVerified);
         assertThat(member.file()).hasBinaryContent(content);
-        assertThat(names(member)).containsExactly("file");
+        assertThat(names(member.directory)).containsExactly("file");
         int same = formerBytes > content.length ? content.length : formerBytes / CHUNK_BYTES * CHUNK_BYTES;
         assertThat(member.snapshotAtEnd().stats().receivedBytes()).isEqualTo(content.length - same);
     }
@@ -199,6 +162,6 @@ class StreamedTransferTest {
         // As the directory has it end there.
         first.runner().cancel("the source failed: the producer is gone");
         first.ended.get(SOON.toSeconds(), TimeUnit.SECONDS);
-        assertThat(names(first)).isEmpty();
+        assertThat(names(first.directory)).isEmpty();
     }
 }

@@ -19,39 +19,24 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A receiver that begins where an earlier life, or an earlier transfer of the file, left an unfinished copy. */
-class TransferResumeTest {
+class TransferResumeTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;
 
-    @TempDir
-    Path root;
-
-    private final List<TransferNode> nodes = new ArrayList<>();
     private Path original;
     private TransferNode source;
     private TransferNode first;
     private TransferHeader header;
-
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
 
     /** The first life has received some of the file and is suspended in mid-transfer. */
     @BeforeEach
@@ -70,14 +55,6 @@ class TransferResumeTest {
         await().until(first.ended::isDone);
         assertThat(first.isVerified()).isFalse();
         assertThat(names(first.directory)).hasSize(2);
-    }
-
-    @AfterEach
-    void everythingIsGivenBack() throws Exception {
-        for (TransferNode node : nodes) {
-            node.stop();
-        }
-        LeakWatch.assertNoLeaks();
     }
 
     @Test
@@ -296,8 +273,7 @@ class TransferResumeTest {
     @Test
     void nothingOutlivesTheNodeWhereNothingIsToBeKept() throws Exception {
         Config never = ConfigFactory.parseString("banyan.bulk.resume-keep = 0s").withFallback(CONFIG);
-        TransferNode again = new TransferNode("never", never, root, EmulatedNetwork.NONE);
-        nodes.add(again);
+        TransferNode again = node("never", never, EmulatedNetwork.NONE);
         copyLeft(first, again);
         StuckDisk stuck = new StuckDisk(FILE_BYTES / 2);
         again.receive(header, source, stuck);
@@ -331,12 +307,6 @@ class TransferResumeTest {
                 }
             };
         }
-    }
-
-    private TransferNode node(String name) throws IOException {
-        TransferNode node = new TransferNode(name, CONFIG, root, EmulatedNetwork.NONE);
-        nodes.add(node);
-        return node;
     }
 
     /** A second life of the receiver, in a directory that holds what the first one left. */
@@ -379,17 +349,5 @@ class TransferResumeTest {
 
     private static void awaitReceived(TransferNode node, long bytes) {
         await().until(() -> node.snapshot().verifiedBytes() > bytes);
-    }
-
-    private static void awaitVerified(TransferNode... receivers) {
-        for (TransferNode node : receivers) {
-            await(node.id.toString()).until(node::isVerified);
-        }
-    }
-
-    private static List<String> names(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
     }
 }

@@ -22,39 +22,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TransferRunnerTest {
+class TransferRunnerTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;
-
-    @TempDir
-    Path root;
-
-    private final List<TransferNode> nodes = new ArrayList<>();
-
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
-
-    @AfterEach
-    void everythingIsGivenBack() throws Exception {
-        for (TransferNode node : nodes) {
-            node.stop();
-        }
-        LeakWatch.assertNoLeaks();
-    }
 
     @Test
     void theLeakDetectorOfTheseTestsFindsALostBuffer() {
@@ -416,16 +393,6 @@ class TransferRunnerTest {
         assertThat(leaf.hot.usedBytes()).isZero();
     }
 
-    private TransferNode node(String name) throws IOException {
-        return node(name, CONFIG, EmulatedNetwork.NONE);
-    }
-
-    private TransferNode node(String name, Config config, EmulatedNetwork emulation) throws IOException {
-        TransferNode node = new TransferNode(name, config, root, emulation);
-        nodes.add(node);
-        return node;
-    }
-
     private TransferNode receiver(String name, TransferHeader header, TransferNode parent) throws IOException {
         TransferNode node = node(name);
         node.receive(header, parent);
@@ -462,18 +429,6 @@ class TransferRunnerTest {
         byte[] content = new byte[bytes];
         new Random(bytes).nextBytes(content);
         return Files.write(root.resolve("file"), content);
-    }
-
-    private static void awaitVerified(TransferNode... receivers) {
-        for (TransferNode node : receivers) {
-            await(node.id.toString()).until(node::isVerified);
-        }
-    }
-
-    private static List<String> names(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
     }
 
     private static EmulatedNetwork network(long bitsPerSecond, Duration oneWay) {

@@ -1,0 +1,60 @@
+package dev.banyan.overlay.bulk;
+
+import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.link.EmulatedNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of transfers between nodes with real links and files: after each, all nodes must have given back what they held. */
+abstract class TransferNodes {
+    @TempDir
+    Path root;
+
+    private final List<TransferNode> nodes = new ArrayList<>();
+
+    @BeforeAll
+    static void watchLeaks() {
+        LeakWatch.install();
+    }
+
+    @AfterEach
+    void everythingIsGivenBack() throws Exception {
+        for (TransferNode node : nodes) {
+            node.stop();
+        }
+        LeakWatch.assertNoLeaks();
+    }
+
+    TransferNode node(String name) throws IOException {
+        return node(name, CONFIG, EmulatedNetwork.NONE);
+    }
+
+    TransferNode node(String name, Config config, EmulatedNetwork emulation) throws IOException {
+        TransferNode node = new TransferNode(name, config, root, emulation);
+        nodes.add(node);
+        return node;
+    }
+
+    static void awaitVerified(TransferNode... receivers) {
+        for (TransferNode node : receivers) {
+            await(node.id.toString()).until(node::isVerified);
+        }
+    }
+
+    /** What is in a directory, in order. */
+    static List<String> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+}
