@@ -190,7 +190,7 @@ public interface Group {
     /** What happens to this node's place in the tree, from the moment of materialization on. */
     Source<OverlayEvent, NotUsed> events();
 
-    /** The newest of those events, oldest first; {@code banyan.journal-size} of them are kept. */
+    /** The newest of those events, oldest first; 500 of them ({@code banyan.journal-size}) are kept. */
     List<OverlayEvent> journal();
 
     /**

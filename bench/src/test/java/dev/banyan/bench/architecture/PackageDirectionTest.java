@@ -104,7 +104,7 @@ class PackageDirectionTest {
                         "tree.protocol",
                         "tree.config"),
                 Part.of("overlay.release", "overlay.bulk.store", "overlay.bulk.transfer"),
-                Part.of("overlay.hook", "overlay.bulk.store", "overlay.bulk.transfer", "tree.config"),
+                Part.of("overlay.hook", "overlay.bulk.store", "overlay.bulk.transfer", "tree.config", "tree.protocol"),
                 Part.of(
                         "overlay.group.core",
                         "overlay.bulk.directory",

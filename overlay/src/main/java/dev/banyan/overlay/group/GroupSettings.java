@@ -112,7 +112,7 @@ public record GroupSettings(
                 // Smaller files go down the group's tree, which needs no plan.
                 bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "striped-from", 1024 * 1024),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),
-                banyan.intBetween(1, 1_000_000, "journal-size"),
+                banyan.intBetween(1, 1_000_000, "journal-size", 500),
                 banyan.intBetween(0, 100_000, "slow-names", 100),
                 // One and a half times the interval in which Pekko gossips of new actors. Longer avoids a needless
                 // tree of one that must merge.

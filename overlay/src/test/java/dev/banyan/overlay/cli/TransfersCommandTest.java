@@ -75,9 +75,9 @@ class TransfersCommandTest extends AdminCommandTest {
     @Test
     void showsWhoHasAFileAndHowFarTheOthersAre() {
         String members = "{\"transfer\":" + COMPLETE + ",\"members\":["
-                + "{\"member\":\"node-2\",\"state\":\"RECEIVING\",\"verifiedBytes\":64350000,\"detail\":\"\"},"
-                + "{\"member\":\"node-3\",\"state\":\"VERIFIED\",\"verifiedBytes\":128700000,\"detail\":\"\"},"
-                + "{\"member\":\"node-4\",\"state\":\"GONE\",\"verifiedBytes\":0,\"detail\":\"it died\"}]}";
+                + "{\"member\":\"node-2\",\"state\":\"RECEIVING\",\"verifiedBytes\":64350000,\"detail\":\"\",\"hook\":null},"
+                + "{\"member\":\"node-3\",\"state\":\"VERIFIED\",\"verifiedBytes\":128700000,\"detail\":\"\",\"hook\":null},"
+                + "{\"member\":\"node-4\",\"state\":\"GONE\",\"verifiedBytes\":0,\"detail\":\"it died\",\"hook\":null}]}";
         admin.answers("GET /v1/transfers/node-1/17/1/members", 200, members);
 
         assertThat(run("transfers", "show", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);

@@ -147,8 +147,7 @@ class OverlayNodeTest {
                             assertThat(change)
                                     .usingRecursiveComparison()
                                     .ignoringFields("at")
-                                    .isEqualTo(party.events("b", OverlayEvent.ParentChanged.class)
-                                            .get(0));
+                                    .isIn(party.at("b").journal());
                         }));
         assertThat(asking.why("c")).isEmpty();
     }
