@@ -217,7 +217,7 @@
             <configuration>
               <excludedGroups>measured | ${banyan.excluded.tests}</excludedGroups>
               <!-- More than elsewhere: nodes wait for each other much of the time. -->
-              <forkCount>4</forkCount>
+              <forkCount>6</forkCount>
             </configuration>
           </execution>
           <execution>

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.link.EmulatedNetwork;
+import dev.banyan.overlay.link.LeakWatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,27 +13,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of transfers between nodes with real links and files: after each, all nodes must have given back what they held. */
+/** Tests of transfers between nodes with real links and files: all nodes must give back what they held. */
 abstract class TransferNodes {
+    @RegisterExtension
+    static final LeakWatch LEAKS = new LeakWatch();
+
     @TempDir
     Path root;
 
     private final List<TransferNode> nodes = new ArrayList<>();
 
-    @BeforeAll
-    static void watchLeaks() {
-        LeakWatch.install();
-    }
-
     @AfterEach
-    void everythingIsGivenBack() throws Exception {
+    void stopAll() throws Exception {
         for (TransferNode node : nodes) {
             node.stop();
         }
-        LeakWatch.assertNoLeaks();
     }
 
     TransferNode node(String name) throws IOException {

@@ -35,7 +35,7 @@ class TransferRunnerTest extends TransferNodes {
 
     @Test
     void theLeakDetectorOfTheseTestsFindsALostBuffer() {
-        assertThat(LeakWatch.findsALostBuffer()).isTrue();
+        assertThat(LEAKS.findsALostBuffer()).isTrue();
     }
 
     @Test

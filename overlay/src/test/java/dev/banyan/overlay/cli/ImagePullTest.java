@@ -274,6 +274,7 @@ class ImagePullTest {
         Process process = start(
                 directory.resolve("n" + number + ".log"),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 NodeMain.class.getName(),

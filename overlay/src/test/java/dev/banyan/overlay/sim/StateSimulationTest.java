@@ -119,7 +119,11 @@ class StateSimulationTest {
     }
 
     private static void agree(Book book, Simulation simulation, Duration within, boolean mayKnowGone) {
-        simulation.runUntil(() -> book.differences(mayKnowGone).isEmpty(), simulation.nowNanos() + within.toNanos());
+        long limitNanos = simulation.nowNanos() + within.toNanos();
+        // A comparison of all members costs as much as a thousand events.
+        while (!book.differences(mayKnowGone).isEmpty() && simulation.nowNanos() < limitNanos) {
+            simulation.runUntil(Math.min(limitNanos, simulation.nowNanos() + TimeUnit.MILLISECONDS.toNanos(50)));
+        }
         assertThat(book.differences(mayKnowGone))
                 .as("%s at %d ms", SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000)
                 .isEmpty();
@@ -133,7 +137,7 @@ class StateSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allKnowTheLatestOfAllAfterCrashesRestartsFreezesAndAPartition(long seed) {
-        int members = 40;
+        int members = Integer.getInteger("banyan.storm.members", 40);
         SimGroup group = grown(seed, members);
         Simulation simulation = group.simulation();
         Book book = new Book(group);

@@ -213,7 +213,7 @@ class StreamedFileSimulationTest {
         group.node(corrupting).orElseThrow().transfers().disk().corruptSent(0.05);
         TransferId id = send(group, 0, producer(FILE));
         Predicate<SimNode> hasIt = node -> SimNames.index(node.id()) == full || hasFile(node, id, FILE);
-        simulation.runUntil(() -> without(group, id, hasIt).isEmpty(), simulation.nowNanos() + 60 * SECOND);
+        simulation.runUntil(() -> group.alive().stream().allMatch(hasIt), simulation.nowNanos() + 60 * SECOND);
         assertThat(without(group, id, hasIt)).as(SimGroups.rerun(simulation)).isEmpty();
         simulation.runFor(Duration.ofSeconds(5));
         assertThat(outcome(group, 0, id).unverified())
