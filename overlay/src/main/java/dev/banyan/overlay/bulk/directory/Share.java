@@ -314,10 +314,12 @@ final class Share {
     }
 
     private Optional<NodeId> first(LinkRole role, boolean onlySourceBelow) {
-        return partners.entrySet().stream()
-                .filter(p -> p.getValue().role == role && (!onlySourceBelow || p.getValue().sourceBelow))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        for (var partner : partners.entrySet()) {
+            if (partner.getValue().role == role && (!onlySourceBelow || partner.getValue().sourceBelow)) {
+                return Optional.of(partner.getKey());
+            }
+        }
+        return Optional.empty();
     }
 
     /** At the source: once it is known what became of all members, the file stays on offer to late ones for a while. */

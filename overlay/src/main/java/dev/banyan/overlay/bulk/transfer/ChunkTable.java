@@ -5,7 +5,6 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Where every chunk of one transfer stands at this node. Sets of chunk indexes, no bytes. */
 final class ChunkTable {
@@ -176,7 +175,7 @@ final class ChunkTable {
 
     /** Whether anything was asked for on the link that has not come yet. */
     boolean isAsked(int link) {
-        return asked.values().stream().anyMatch(open -> open.link() == link);
+        return !asked.isEmpty() && asked.values().stream().anyMatch(open -> open.link() == link);
     }
 
     /** The live set of what was received; not to be changed. */
@@ -199,7 +198,7 @@ final class ChunkTable {
 
     /** Whether anything is wanted and not in hand. */
     boolean lacksAny() {
-        return IntStream.range(0, lackingOf.length).anyMatch(this::lacksAnyOf);
+        return lackingCount() > 0;
     }
 
     /** How many of the stripe are wanted and not in hand. */
@@ -209,7 +208,11 @@ final class ChunkTable {
 
     /** How many are wanted and not in hand. */
     int lackingCount() {
-        return IntStream.of(lackingOf).sum();
+        int count = 0;
+        for (int ofStripe : lackingOf) {
+            count += ofStripe;
+        }
+        return count;
     }
 
     /** A new set of what is wanted, not in hand and not asked for. */
@@ -238,7 +241,7 @@ final class ChunkTable {
     }
 
     boolean allStored() {
-        return stored.cardinality() == header.chunkCount();
+        return stored.length() == header.chunkCount() && storedFromBegin() == header.chunkCount();
     }
 
     /** Whether no chunk has come yet. */

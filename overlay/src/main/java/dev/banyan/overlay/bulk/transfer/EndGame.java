@@ -63,7 +63,7 @@ final class EndGame {
             cameNanos = Math.max(cameNanos, beganNanos);
         }
         lookedNanos = state.nowNanos;
-        alone = state.links.values().stream().noneMatch(state::isUpstream);
+        alone = !state.hasUpstream();
     }
 
     /** Not before as many have come as are lacking, or it is not known how fast they do; nor in a pure relay, which always lacks just a few. */
@@ -123,10 +123,12 @@ final class EndGame {
 
     /** When the next chunk is late, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
-        return turns.values().stream()
-                .mapToLong(Turn::lateNanos)
-                .filter(lateNanos -> lateNanos > state.nowNanos)
-                .min()
-                .orElse(TreeProtocol.NEVER);
+        long next = TreeProtocol.NEVER;
+        for (Turn turn : turns.values()) {
+            if (turn.lateNanos() > state.nowNanos) {
+                next = Math.min(next, turn.lateNanos());
+            }
+        }
+        return next;
     }
 }

@@ -66,12 +66,8 @@ final class Pulls {
     void update() {
         settleIdle();
         TreeMap<Integer, List<Integer>> requests = new TreeMap<>();
-        state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
-        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
-            PeerLink link = linkFor(entry.getKey(), entry.getValue());
-            if (link != null && ask(entry.getKey(), link, requests)) {
-                state.refetch.remove(entry.getKey());
-            }
+        if (!state.refetch.isEmpty()) {
+            askAgain(requests);
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             PeerLink current = state.upstreams[stripe];
@@ -80,7 +76,11 @@ final class Pulls {
             }
         }
         endGame.update();
-        endGame.late().stream().filter(index -> !holdBack.holds(index)).forEach(index -> askTwice(index, requests));
+        for (int index : endGame.late()) {
+            if (!holdBack.holds(index)) {
+                askTwice(index, requests);
+            }
+        }
         requests.forEach((number, indexes) -> {
             PeerLink link = state.links.get(number);
             if (link != null) {
@@ -89,7 +89,17 @@ final class Pulls {
         });
     }
 
-    /** Who was asked for what another has brought need not bring it: what it was allowed to send for that is there for others again. */
+    private void askAgain(TreeMap<Integer, List<Integer>> requests) {
+        state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
+        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
+            PeerLink link = linkFor(entry.getKey(), entry.getValue());
+            if (link != null && ask(entry.getKey(), link, requests)) {
+                state.refetch.remove(entry.getKey());
+            }
+        }
+    }
+
+    /** Reclaims the credit of a peer whose requested chunks another peer has delivered. */
     private void settleIdle() {
         for (PeerLink link : state.links.values()) {
             if (link.unusedBytes() > 0 && !state.chunks.isAsked(link.number)) {

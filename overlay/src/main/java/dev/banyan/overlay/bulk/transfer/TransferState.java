@@ -126,7 +126,22 @@ final class TransferState {
 
     /** Whether the link is the upstream of any stripe. */
     boolean isUpstream(PeerLink link) {
-        return !stripesFrom(link).isEmpty();
+        for (PeerLink upstream : upstreams) {
+            if (upstream == link) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether any stripe has an upstream. */
+    boolean hasUpstream() {
+        for (PeerLink link : links.values()) {
+            if (isUpstream(link)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A chunk of the stripe came from its upstream. */

@@ -151,7 +151,7 @@ final class UpstreamChoice {
 
     private void tell(PeerLink link, StripeSet stripes) {
         StripeSet told = link.toldStripes;
-        if (stripes.equals(told) || stripes.isEmpty() && told.isEmpty()) {
+        if (stripes.isEmpty() && told.isEmpty() || stripes.equals(told)) {
             return;
         }
         link.toldStripes = stripes;
