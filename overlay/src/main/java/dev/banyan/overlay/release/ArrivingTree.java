@@ -47,10 +47,14 @@ final class ArrivingTree implements DirectoryCopy {
     private final boolean ownersAllowed;
     private final Landing landing;
     private final FileOpener opener;
+    private final TreeSync sync;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Chunks that came before the table was whole. */
     private final BitSet inStream;
+
+    /** Chunks that this life of the node has written into their files. */
+    private final BitSet inFiles = new BitSet();
 
     private @Nullable TreeIndex index;
     private @Nullable ChunkFile landed;
@@ -94,6 +98,7 @@ final class ArrivingTree implements DirectoryCopy {
         this.ownersAllowed = ownersAllowed;
         this.landing = landing;
         this.opener = opener;
+        this.sync = new TreeSync(root, opener);
         this.inStream = (BitSet) there.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isTableRight()) {
@@ -184,11 +189,22 @@ final class ArrivingTree implements DirectoryCopy {
             requireSameTable(position, bytes.slice(bytes.readerIndex(), head));
         }
         known.pieces(position + head - release.tableBytes(), length - head, (file, at, offset, count) -> {
-            try (FileChannel channel = PrivateFile.open(pathOf(file), opener)) {
-                new SparseFile(channel, file.sizeBytes())
-                        .write(at, bytes.slice(bytes.readerIndex() + head + offset, count));
+            Path path = pathOf(file);
+            try (FileChannel channel = PrivateFile.open(path, opener)) {
+                SparseFile content = new SparseFile(channel, file.sizeBytes());
+                content.write(at, bytes.slice(bytes.readerIndex() + head + offset, count));
+                if (count == file.sizeBytes()) {
+                    content.complete();
+                }
+            }
+            if (at + count == file.sizeBytes()) {
+                TreeFinisher.giveTraitsEarly(file, path);
             }
         });
+        synchronized (inFiles) {
+            inFiles.set((int) (position / header.chunkBytes()));
+        }
+        sync.wrote(length);
     }
 
     /** The paths in the table were checked: it must not become another one. */
@@ -269,7 +285,9 @@ final class ArrivingTree implements DirectoryCopy {
         }
         finishing = true;
         boolean withOwners = release.withOwners() && ownersAllowed && Owners.canBeGiven(holder);
-        new TreeFinisher(root, known, withOwners, opener).finish();
+        new TreeFinisher(root, known, withOwners, opener)
+                .finish((file, contentAt) -> !withOwners && cameAtOnce(file, contentAt));
+        sync.await(known);
         try (FileChannel table = PrivateFile.open(Versions.tableIn(holder), opener)) {
             long done = 0;
             while (done < release.tableBytes()) {
@@ -287,6 +305,15 @@ final class ArrivingTree implements DirectoryCopy {
             landed = landing.land(holder, known, withOwners);
         } finally {
             lock.writeLock().unlock();
+        }
+    }
+
+    /** Whether a single chunk has brought the whole file, in this life of the node. */
+    private boolean cameAtOnce(TreeEntry file, long contentAt) {
+        long from = release.tableBytes() + contentAt;
+        long chunk = from / header.chunkBytes();
+        synchronized (inFiles) {
+            return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && inFiles.get((int) chunk);
         }
     }
 

@@ -5,6 +5,7 @@ import java.io.File;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 
 /**
  * Names of files as the file system has them: bytes, which need not be text. Each character of a raw name is one byte, 0 to 255.
@@ -15,6 +16,10 @@ final class RawNames {
     private static final boolean HAS_BYTES = File.separatorChar == '/';
     private static final Path ROOT = Path.of(File.separator);
     private static final char ASCII_MAX = 0x7F;
+
+    /** Whether names that are UTF-8 need no URI, which takes ten times as long. Java on macOS would normalize them. */
+    private static final boolean KEEPS_UTF_8 =
+            "UTF-8".equals(System.getProperty("sun.jnu.encoding")) && "Linux".equals(System.getProperty("os.name"));
 
     private RawNames() {}
 
@@ -35,7 +40,7 @@ final class RawNames {
         if (isAscii(text)) {
             return text;
         }
-        if (!HAS_BYTES) {
+        if (isExact(text)) {
             return raw(text.replace(File.separatorChar, '/').getBytes(StandardCharsets.UTF_8));
         }
         String uri = ROOT.resolve(name).toUri().getRawPath();
@@ -60,8 +65,9 @@ final class RawNames {
             return Path.of(raw);
         }
         byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
-        if (!HAS_BYTES) {
-            return Path.of(new String(bytes, StandardCharsets.UTF_8));
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (isExact(text)) {
+            return Path.of(text);
         }
         StringBuilder uri = new StringBuilder("file://");
         if (bytes[0] != '/') {
@@ -72,11 +78,16 @@ final class RawNames {
             if (plain) {
                 uri.append((char) b);
             } else {
-                uri.append('%').append(String.format("%02X", b));
+                uri.append('%').append(HexFormat.of().toHexDigits(b));
             }
         }
         Path absolute = Path.of(URI.create(uri.toString()));
         return bytes[0] == '/' ? absolute : absolute.subpath(0, absolute.getNameCount());
+    }
+
+    /** Whether the text of a name tells all its bytes. */
+    private static boolean isExact(String text) {
+        return !HAS_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
     }
 
     /** How a raw name reads, for messages. */

@@ -145,7 +145,8 @@ public final class ReceivedDirectories implements Directories {
                     known.get().about().entries(),
                     known.get().about().withOwners(),
                     before.equals(release.version()) ? known.get().about().before() : before);
-            return Optional.of(content(known.get(), release, header, () -> {
+            long contentBytes = header.fileBytes() - release.tableBytes();
+            return Optional.of(TreeContent.of(known.get().files(), tableOf(known.get()), contentBytes, opener, () -> {
                 versions.rewrite(known.get(), about);
                 versions.present(known.get(), begun, release.sentAt());
                 sweep(target);
@@ -163,9 +164,8 @@ public final class ReceivedDirectories implements Directories {
             return Optional.empty();
         }
         Versions.Version version = present.get();
-        FileChannel table = opener.open(Versions.tableIn(version.directory()), Set.of(StandardOpenOption.READ));
-        return Optional.of(
-                TreeContent.of(version.files(), table, version.about().contentBytes(), opener, () -> {}));
+        return Optional.of(TreeContent.of(
+                version.files(), tableOf(version), version.about().contentBytes(), opener, () -> {}));
     }
 
     /** Whether nobody has changed names, modes, times or links in it. */
@@ -179,11 +179,8 @@ public final class ReceivedDirectories implements Directories {
         }
     }
 
-    private TreeContent content(
-            Versions.Version version, Release release, TransferHeader header, TreeContent.Keeping keeping)
-            throws IOException {
-        FileChannel table = opener.open(Versions.tableIn(version.directory()), Set.of(StandardOpenOption.READ));
-        return TreeContent.of(version.files(), table, header.fileBytes() - release.tableBytes(), opener, keeping);
+    private FileChannel tableOf(Versions.Version version) throws IOException {
+        return opener.open(Versions.tableIn(version.directory()), Set.of(StandardOpenOption.READ));
     }
 
     private static About about(TransferHeader header, int entries, boolean withOwners, String before) {
@@ -229,7 +226,8 @@ public final class ReceivedDirectories implements Directories {
                 versions.add(holder, about(header, index.entries(), withOwners, versions.presentDigest()));
         versions.present(version, begun, header.release().orElseThrow().sentAt());
         sweep(target);
-        return content(version, header.release().orElseThrow(), header, () -> {});
+        return TreeContent.arrived(
+                version.files(), tableOf(version), index, version.about().contentBytes(), opener);
     }
 
     /** Removes what an earlier life of this node would have removed by now, and the rest when its time has come. */

@@ -46,16 +46,24 @@ final class TreeContent implements SourceContent {
         void keep() throws IOException;
     }
 
-    private TreeContent(Path root, FileChannel table, long contentBytes, FileOpener opener, Keeping keeping)
-            throws IOException {
+    private TreeContent(
+            Path root, FileChannel table, TreeIndex index, long contentBytes, FileOpener opener, Keeping keeping) {
         this.root = root;
         this.table = table;
-        this.tableBytes = table.size();
+        this.tableBytes = index.tableBytes();
         this.contentBytes = contentBytes;
         this.opener = opener;
         this.keeping = keeping;
-        this.index = TreeIndex.of(
-                (position, length, into) -> Positional.read(table, position, length, into), tableBytes, contentBytes);
+        this.index = index;
+    }
+
+    private static TableReader.Bytes bytesOf(FileChannel table) {
+        return (position, length, into) -> Positional.read(table, position, length, into);
+    }
+
+    /** A directory that has just arrived, whose table was checked then; the table is closed with this. */
+    static TreeContent arrived(Path root, FileChannel table, TreeIndex checked, long contentBytes, FileOpener opener) {
+        return new TreeContent(root, table, checked.in(bytesOf(table)), contentBytes, opener, () -> {});
     }
 
     /**
@@ -67,7 +75,8 @@ final class TreeContent implements SourceContent {
     static TreeContent of(Path root, FileChannel table, long contentBytes, FileOpener opener, Keeping keeping)
             throws StoreException {
         try {
-            return new TreeContent(root, table, contentBytes, opener, keeping);
+            TreeIndex index = TreeIndex.of(bytesOf(table), table.size(), contentBytes);
+            return new TreeContent(root, table, index, contentBytes, opener, keeping);
         } catch (IOException e) {
             StoreException failure = StoreException.of("read the table of", root, e);
             try {

@@ -5,23 +5,29 @@ import dev.banyan.overlay.bulk.store.PrivateFile;
 import dev.banyan.overlay.bulk.store.SparseFile;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StoreException.Kind;
+import dev.banyan.overlay.bulk.store.Traits;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a tree whose contents have come what its table says: links, lengths, owners, modes and times. What an interrupted run has done is done again. At the end
- * the tree is on disk.
+ * Makes of a tree whose contents have come what its table says: links, lengths, owners, modes and times. What an interrupted run has done is done again.
  */
 final class TreeFinisher {
+    private static final int PERMISSIONS = 0777;
+    private static final int OWNER_WRITES = 0600;
+
     private final Path root;
     private final TreeIndex index;
     private final Owners owners;
@@ -47,23 +53,30 @@ final class TreeFinisher {
         this.opener = opener;
     }
 
-    void finish() throws IOException {
+    /** Tells of a file whether it has its length and has had {@link #giveTraitsEarly} since its last write. */
+    @FunctionalInterface
+    interface Finished {
+        /** @param contentAt where its content begins, in bytes behind the table */
+        boolean test(TreeEntry file, long contentAt);
+    }
+
+    void finish(Finished finished) throws IOException {
         TableReader entries = index.read();
         while (entries.hasNext()) {
             TreeEntry entry = entries.next();
-            Path path = entry.path().isEmpty() ? root : root.resolve(RawNames.toPath(entry.path()));
             if (entry.path().isEmpty()) {
-                open.push(new Open(entry, path));
+                open.push(new Open(entry, root));
                 continue;
             }
             leaveUpTo(entry.parent());
             open.element().names++;
+            if (entry.sizeBytes() > 0 && isPlain(entry, root) && finished.test(entry, entries.contentAt())) {
+                continue;
+            }
+            Path path = root.resolve(RawNames.toPath(entry.path()));
             switch (entry.kind()) {
                 case DIRECTORY -> open.push(new Open(entry, path));
-                case FILE -> {
-                    complete(entry, path);
-                    giveTraits(entry, path);
-                }
+                case FILE -> finishFile(entry, path);
                 case SYMBOLIC_LINK -> {
                     clear(path, entry);
                     Files.createSymbolicLink(path, RawNames.toPath(entry.target()));
@@ -79,7 +92,6 @@ final class TreeFinisher {
         while (!open.isEmpty()) {
             leave();
         }
-        TreeSync.sync(root, index, opener);
     }
 
     private void leaveUpTo(String parent) throws IOException {
@@ -97,9 +109,21 @@ final class TreeFinisher {
             }
         }
         if (names != left.names) {
+            requireFilesOf(left.entry);
             throw sameNames(left.entry.text() + " has " + left.names + " names, and " + names + " files came of them");
         }
         giveTraits(left.entry, left.path);
+    }
+
+    /** Names a file that was finished early and is gone. */
+    private void requireFilesOf(TreeEntry directory) throws IOException {
+        TableReader entries = index.read();
+        while (entries.hasNext()) {
+            TreeEntry entry = entries.next();
+            if (entry.parent().equals(directory.path())) {
+                look(entry, root.resolve(RawNames.toPath(entry.path())));
+            }
+        }
     }
 
     /** An interrupted run may have made the link. A directory is another one of the tree, whose name is the same for the file system. */
@@ -117,34 +141,72 @@ final class TreeFinisher {
                         + "; the file system there takes some names for the same, such as a and A");
     }
 
-    /** A file that is empty or ends with a hole may not be there, or be too short. */
-    private void complete(TreeEntry entry, Path path) throws IOException {
-        boolean isThere = Files.exists(path, LinkOption.NOFOLLOW_LINKS);
-        if (!isThere && entry.sizeBytes() > 0) {
-            throw new StoreException(
-                    Kind.IO, path + " was removed by another program before the directory was complete; send it again");
-        }
-        if (!isThere || hasOtherLength(entry, path)) {
-            try (FileChannel channel = PrivateFile.open(path, opener)) {
-                new SparseFile(channel, entry.sizeBytes()).complete();
-            }
+    /**
+     * Gives a file whose last bytes have come its time and mode, so that little is left to do when the last file has come. The directory above the
+     * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} notices.
+     */
+    static void giveTraitsEarly(TreeEntry file, Path path) throws IOException {
+        if (isPlain(file, path)) {
+            giveTime(file, path);
+            Files.setAttribute(path, "unix:mode", file.mode());
         }
     }
 
-    private static boolean hasOtherLength(TreeEntry entry, Path path) throws IOException {
-        BasicFileAttributes there = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (!there.isRegularFile()) {
+    /** Whether the file's mode lets this node go on to read and write it, and has no special bits. */
+    private static boolean isPlain(TreeEntry file, Path path) {
+        return hasMode(file, path) && file.mode() <= PERMISSIONS && (file.mode() & OWNER_WRITES) == OWNER_WRITES;
+    }
+
+    private static boolean hasMode(TreeEntry entry, Path path) {
+        return entry.mode() >= 0
+                && path.getFileSystem().supportedFileAttributeViews().contains("unix");
+    }
+
+    /** A file that is empty or ends with a hole may not be there, or be too short. */
+    private void finishFile(TreeEntry entry, Path path) throws IOException {
+        BasicFileAttributes there = look(entry, path);
+        if (there != null && !there.isRegularFile()) {
             throw sameNames(entry.text() + " is a file and something else");
         }
-        return there.size() != entry.sizeBytes();
+        if (there == null || there.size() != entry.sizeBytes()) {
+            try (FileChannel channel = PrivateFile.open(path, opener)) {
+                new SparseFile(channel, entry.sizeBytes()).complete();
+            }
+            giveTraits(entry, path);
+        } else if (there instanceof PosixFileAttributes posix && hasTraits(entry, posix)) {
+            owners.give(path, entry);
+        } else {
+            giveTraits(entry, path);
+        }
+    }
+
+    /** @return null for an empty file that is yet to be made */
+    private static @Nullable BasicFileAttributes look(TreeEntry entry, Path path) throws IOException {
+        try {
+            return isPlain(entry, path)
+                    ? Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    : Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException e) {
+            if (entry.sizeBytes() > 0) {
+                throw new StoreException(
+                        Kind.IO,
+                        path + " was removed by another program before the directory was complete; send it again",
+                        e);
+            }
+            return null;
+        }
+    }
+
+    private static boolean hasTraits(TreeEntry entry, PosixFileAttributes there) {
+        return there.lastModifiedTime().toInstant().equals(entry.modified())
+                && Traits.mode(there.permissions()) == entry.mode();
     }
 
     /** The time first: a file that nobody may read cannot get one. */
     private void giveTraits(TreeEntry entry, Path path) throws IOException {
         owners.give(path, entry);
         giveTime(entry, path);
-        if (entry.mode() >= 0
-                && path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+        if (hasMode(entry, path)) {
             Files.setAttribute(path, "unix:mode", owners.modeOf(entry));
         }
     }

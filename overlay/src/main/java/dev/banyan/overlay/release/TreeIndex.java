@@ -32,6 +32,15 @@ final class TreeIndex {
         this.entries = entries;
     }
 
+    /** The same for a copy of the table. */
+    TreeIndex in(TableReader.Bytes copy) {
+        return new TreeIndex(copy, tableBytes, tablePositions, contentPositions, entries);
+    }
+
+    long tableBytes() {
+        return tableBytes;
+    }
+
     /**
      * Reads the whole table and checks it.
      *

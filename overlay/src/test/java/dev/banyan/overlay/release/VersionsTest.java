@@ -24,6 +24,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -286,6 +287,22 @@ class VersionsTest {
             assertThat(Files.readSymbolicLink(in.resolve("app").resolve(name)))
                     .isEqualTo(Files.readSymbolicLink(app.resolve(name)));
         }
+    }
+
+    @Test
+    void filesHaveTheirLengthAndTimeThoughTheyEndWithZerosOrAreWrittenAgain() throws IOException {
+        Files.write(app.resolve("hole-in-one-chunk"), Arrays.copyOf(new byte[] {1}, 9000));
+        Files.writeString(app.resolve("long"), "x".repeat(3 * Passage.CHUNK_BYTES));
+        Passage passage = Passage.of(app);
+        ReceiveStore store = passage.open(in, FileOpener.SYSTEM);
+        for (int index = 0; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+        }
+        passage.bring(0, store);
+        store.finish(passage.header.traits(), Naming.UNHEARD);
+        store.close();
+
+        assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(app));
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Mode and modification time of files, where the file system has them. */
-final class Traits {
+public final class Traits {
     private static final Logger LOG = LoggerFactory.getLogger(Traits.class);
     /** From the highest bit to the lowest, as in a mode. */
     private static final PosixFilePermission[] BITS = PosixFilePermission.values();
@@ -37,7 +37,8 @@ final class Traits {
         return Math.max(time.to(TimeUnit.NANOSECONDS), Long.MIN_VALUE + 1);
     }
 
-    private static int mode(Set<PosixFilePermission> permissions) {
+    /** The permissions as the bits of a mode, 0..0777. */
+    public static int mode(Set<PosixFilePermission> permissions) {
         int mode = 0;
         for (PosixFilePermission bit : BITS) {
             mode = mode << 1 | (permissions.contains(bit) ? 1 : 0);
