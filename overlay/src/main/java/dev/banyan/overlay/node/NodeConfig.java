@@ -10,6 +10,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.KnownKeys;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.config.TextFile;
@@ -115,7 +116,7 @@ public final class NodeConfig {
      * jars beside this one, whatever the calling thread takes for the application's class loader.
      */
     public static Config allKeys() {
-        Config defaults = ConfigFactory.defaultReference(NodeConfig.class.getClassLoader());
+        Config defaults = ConfigFactory.defaultReference(ApplicationLoader.own());
         Map<String, Object> internal = new TreeMap<>(SIMULATED);
         Config named = defaults.withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
         NodeSettings.from(Section.at(named, ROOT, key -> internal.put(key, "")));

@@ -1,16 +1,31 @@
 package dev.banyan.tree.config;
 
+import java.io.IOException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.jar.JarFile;
+
 /**
  * The class loader by which settings and classes of the application are found. Usually it is the thread's. But a thread of the common pool
  * has the JVM's, which sees neither the application nor this library where both are started from a jar of jars, as by Spring Boot.
  */
 public final class ApplicationLoader {
+    /** One for all nodes, since the library for settings parses all defaults anew for each other loader. */
+    private static final ClassLoader OWN = new PekkoManifestsOnly(ApplicationLoader.class.getClassLoader());
+
     private ApplicationLoader() {}
 
-    /** Returns the calling thread's class loader if that finds this class; else the one that loaded it. */
+    /** Returns the calling thread's class loader if that is another one and finds this class; else {@link #own}. */
     public static ClassLoader find() {
         ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return ofThread != null && seesUs(ofThread) ? ofThread : ApplicationLoader.class.getClassLoader();
+        return ofThread != null && ofThread != OWN.getParent() && seesUs(ofThread) ? ofThread : OWN;
+    }
+
+    /** Returns a class loader for the jars beside this one, whatever the calling thread has. */
+    public static ClassLoader own() {
+        return OWN;
     }
 
     private static boolean seesUs(ClassLoader loader) {
@@ -18,6 +33,29 @@ public final class ApplicationLoader {
             return Class.forName(ApplicationLoader.class.getName(), false, loader) == ApplicationLoader.class;
         } catch (ClassNotFoundException e) {
             return false;
+        }
+    }
+
+    /**
+     * Each ActorSystem reads the manifests of all jars to compare the versions of Pekko's parts. Java checks the signature of a signed jar on that
+     * occasion, which takes a tenth of a node's start with BouncyCastle on the class path.
+     */
+    private static final class PekkoManifestsOnly extends ClassLoader {
+        static {
+            registerAsParallelCapable();
+        }
+
+        PekkoManifestsOnly(ClassLoader parent) {
+            super(parent);
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            List<URL> found = Collections.list(super.getResources(name));
+            if (name.equals(JarFile.MANIFEST_NAME)) {
+                found.removeIf(url -> !url.getPath().contains("pekko"));
+            }
+            return Collections.enumeration(found);
         }
     }
 }
