@@ -45,7 +45,7 @@ final class Rehearsal {
         try {
             LogLevel.off.apply();
             run(home);
-            runPeers();
+            runPeers(home);
             code = 0;
         } finally {
             try (Stream<Path> all = Files.walk(home)) {
@@ -57,9 +57,9 @@ final class Rehearsal {
     }
 
     /** Where one of them does not work, only its processes start without an archive. */
-    private static void runPeers() {
+    private static void runPeers(Path home) {
         try {
-            await(CompletableFuture.runAsync(PeerRehearsal::run));
+            await(CompletableFuture.runAsync(() -> PeerRehearsal.run(home)));
         } catch (CompletionException e) {
             System.err.println("the systems that are compared were not rehearsed: " + e.getCause());
         }

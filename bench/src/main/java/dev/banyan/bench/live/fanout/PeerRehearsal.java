@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.banyan.bench.live.BenchException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,13 +19,14 @@ public final class PeerRehearsal {
     /**
      * Those that are built and installed. May wait for ever where a system does not work.
      *
+     * @param directory for the files of their servers
      * @throws BenchException if one fails
      */
-    public static void run() {
+    public static void run(Path directory) {
         for (Contestant rival : RIVALS) {
             if (rival.obstacle().isEmpty()) {
                 try {
-                    carry(rival);
+                    carry(rival, directory);
                 } catch (Exception e) {
                     throw new BenchException(rival.label() + ": " + e, e);
                 }
@@ -32,12 +34,12 @@ public final class PeerRehearsal {
         }
     }
 
-    private static void carry(Contestant rival) throws Exception {
+    private static void carry(Contestant rival, Path directory) throws Exception {
         try (Peer publisher = make(rival);
                 Peer subscriber = make(rival)) {
             List<JsonNode> facts = new ArrayList<>();
-            facts.add(publisher.open(seat(0), MissingNode.getInstance(), (buffer, offset) -> {}));
-            facts.add(subscriber.open(seat(1), facts.get(0), (buffer, offset) -> {}));
+            facts.add(publisher.open(seat(0, directory), MissingNode.getInstance(), (buffer, offset) -> {}));
+            facts.add(subscriber.open(seat(1, directory), facts.get(0), (buffer, offset) -> {}));
             subscriber.connect(facts);
             publisher.connect(facts);
             for (int i = 0; i < MESSAGES; i++) {
@@ -51,7 +53,7 @@ public final class PeerRehearsal {
         return (Peer) Class.forName(rival.peerClass()).getDeclaredConstructor().newInstance();
     }
 
-    private static Peer.Seat seat(int index) {
-        return new Peer.Seat(index, 1, 1, MESSAGE_BYTES, "", 0);
+    private static Peer.Seat seat(int index, Path directory) {
+        return new Peer.Seat(index, 1, 1, MESSAGE_BYTES, directory.toString(), 0);
     }
 }
