@@ -39,7 +39,6 @@ import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.SelfRemoved;
 import org.apache.pekko.cluster.typed.Subscribe;
 
@@ -359,7 +358,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final class Effects implements MembershipEffect.Visitor {
         @Override
         public void join(MembershipEffect.Join effect) {
-            cluster.manager().tell(new JoinSeedNodes(List.of(addressOf(effect.address()))));
+            // Not as a seed: Pekko would have it compare configurations at each attempt, and drop a welcome that comes
+            // late. A
+            // seed that a hundred nodes ask then never gets done. The hail has compared versions already.
+            cluster.manager().tell(new Join(addressOf(effect.address())));
         }
 
         private Address addressOf(String hostPort) {

@@ -6,18 +6,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** A way to a port of this machine that can be cut and mended. */
 final class Line implements AutoCloseable {
+    private static final int PART_BYTES = 8192;
+
     private final Set<Socket> ends = ConcurrentHashMap.newKeySet();
     private final int from;
     private final int to;
+    private final Consumer<String> gate;
     private ServerSocket entrance;
 
     /** @param from where it begins */
     Line(int from, int to) throws IOException {
+        this(from, to, greeting -> {});
+    }
+
+    /** @param gate called with the dialler's first bytes before anything passes on that connection, its end too; may hold it up */
+    Line(int from, int to, Consumer<String> gate) throws IOException {
+        this.gate = gate;
         this.from = from;
         this.to = to;
         this.entrance = open();
@@ -61,16 +72,27 @@ final class Line implements AutoCloseable {
         try (near;
                 Socket far = new Socket(InetAddress.getLoopbackAddress(), to)) {
             ends.add(far);
-            start(() -> pass(far, near));
-            pass(near, far);
+            byte[] first = new byte[PART_BYTES];
+            int length = Math.max(0, near.getInputStream().read(first));
+            String greeting = new String(first, 0, length, StandardCharsets.ISO_8859_1);
+            gate.accept(greeting);
+            far.getOutputStream().write(first, 0, length);
+            start(() -> pass(far, near, greeting));
+            pass(near, far, greeting);
         }
     }
 
-    private void pass(Socket one, Socket other) throws IOException {
+    private void pass(Socket one, Socket other, String greeting) throws IOException {
         try (one;
                 other;
                 InputStream in = one.getInputStream()) {
-            in.transferTo(other.getOutputStream());
+            other.setTcpNoDelay(true);
+            byte[] part = new byte[PART_BYTES];
+            for (int length = in.read(part); length >= 0; length = in.read(part)) {
+                gate.accept(greeting);
+                other.getOutputStream().write(part, 0, length);
+            }
+            gate.accept(greeting);
         } finally {
             ends.remove(one);
         }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.Group;
+import dev.banyan.overlay.MemberValue;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
@@ -13,7 +15,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
@@ -33,6 +39,28 @@ class SharedStateTest {
         return group.state("load", TopicCodec.json(Integer.class));
     }
 
+    /** One after the other: a hundred that join at once probe each other over more sockets than a process may have. */
+    private static Nodes.Party grow(Nodes nodes, List<String> names, UnaryOperator<OverlaySettings> with) {
+        UnaryOperator<OverlaySettings> crowded =
+                settings -> with.apply(MEASURED > 0 ? gossipingRarely(settings) : settings);
+        nodes.start(names.get(0), crowded);
+        Nodes.Party party = nodes.party("g");
+        for (String name : names.subList(1, names.size())) {
+            nodes.start(name, crowded);
+            party.add(name);
+        }
+        party.awaitTreeOf(names.size());
+        return party;
+    }
+
+    /** The gossip of a hundred members of a Pekko cluster takes more than two processors. Values and questions do not travel by it. */
+    private static OverlaySettings gossipingRarely(OverlaySettings settings) {
+        String listing = "banyan.pekko.cluster.typed.receptionist.distributed-data";
+        return settings.with("banyan.pekko.cluster.gossip-interval", "20s")
+                .with(listing + ".gossip-interval", "20s")
+                .with(listing + ".delta-crdt.enabled", false);
+    }
+
     @Test
     void whoHearsThatAValueIsWrittenMayWaitForAnother() throws Exception {
         try (Nodes nodes = new Nodes(directory)) {
@@ -49,12 +77,61 @@ class SharedStateTest {
     }
 
     @Test
+    void bothSidesOfAHealedPartitionKnowWhatTheOtherWroteMeanwhile(TestReporter reporter) throws Exception {
+        try (Partition network = new Partition(Math.max(4, MEASURED));
+                Nodes nodes = new Nodes(directory)) {
+            List<String> names = network.names;
+            Nodes.Party party = grow(nodes, names, settings -> network.connect(noticingSilence(settings)));
+            Map<String, StateTable<Integer>> tables =
+                    names.stream().collect(Collectors.toMap(name -> name, name -> table(party.at(name))));
+            tables.values().forEach(table -> table.put(1));
+            awaitEverywhere(tables, (reader, seen) -> seen.alive());
+
+            network.split(nodes);
+            tables.values().forEach(table -> table.put(2));
+            awaitEverywhere(
+                    tables,
+                    (reader, seen) -> Partition.separates(reader, seen.member())
+                            ? seen.value() == 1 && !seen.alive()
+                            : seen.value() == 2 && seen.alive());
+
+            long begin = System.nanoTime();
+            network.heal(nodes);
+            awaitEverywhere(tables, (reader, seen) -> seen.value() == 2 && seen.alive());
+            long healedMillis = (System.nanoTime() - begin) / 1_000_000;
+            if (MEASURED > 0) {
+                reporter.publishEntry("all agree after a partition within", healedMillis + " ms");
+                assertThat(healedMillis).isLessThanOrEqualTo(10_000);
+            }
+        }
+    }
+
+    /** The times that nodes have outside tests. Values of the other side stay as long as the test waits. */
+    private static OverlaySettings noticingSilence(OverlaySettings settings) {
+        return settings.with("banyan.link.liveness.suspect-after", "1s")
+                .with("banyan.link.liveness.dead-after", "3s")
+                .with("banyan.link.handshake-timeout", "5s")
+                .with("banyan.tree.attach.beacon-timeout", "1s")
+                .with("banyan.membership.down-after", SOON)
+                .with("banyan.state.grace", SOON);
+    }
+
+    /** Waits until each member has a value of each member that is as expected. */
+    private static void awaitEverywhere(
+            Map<String, StateTable<Integer>> tables, BiPredicate<String, MemberValue<Integer>> expected) {
+        await().until(() -> tables.entrySet().stream()
+                .allMatch(at -> at.getValue().all().stream()
+                                .filter(seen -> expected.test(at.getKey(), seen))
+                                .count()
+                        == tables.size()));
+    }
+
+    @Test
     void allKnowWhatOneWritesAndAnswerWhatOneAsks(TestReporter reporter) throws Exception {
         List<String> names =
                 IntStream.range(0, Math.max(4, MEASURED)).mapToObj(i -> "n" + i).toList();
         try (Nodes nodes = new Nodes(directory)) {
-            nodes.startAll(names, settings -> settings);
-            Nodes.Party party = nodes.party("g");
+            Nodes.Party party = grow(nodes, names, settings -> settings);
             List<StateTable<Integer>> tables =
                     names.stream().map(name -> table(party.at(name))).toList();
             List<Long> tookMillis = new ArrayList<>();
