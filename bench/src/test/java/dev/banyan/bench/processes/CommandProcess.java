@@ -15,8 +15,15 @@ import java.util.concurrent.TimeUnit;
 
 /** A command as an operator runs it, in a process of its own. */
 final class CommandProcess implements AutoCloseable {
-    private static final List<String> QUICK_START =
-            List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xmx256m");
+    /** The class path of the build under test. */
+    static final String THIS_BUILD = System.getProperty("java.class.path");
+
+    private static final List<String> QUICK_START = List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-Xmx256m");
 
     private final Process process;
     private final CompletableFuture<String> out;
@@ -30,13 +37,18 @@ final class CommandProcess implements AutoCloseable {
 
     /** What runs the command from the class path of this JVM. */
     static ProcessBuilder of(String... arguments) {
+        return from(THIS_BUILD, arguments);
+    }
+
+    /** What runs the command of the build that has this class path. */
+    static ProcessBuilder from(String classPath, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(QUICK_START);
         if (Runtime.version().feature() >= 24) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.banyan.bench.cli.Main"));
+        command.addAll(List.of("-cp", classPath, "dev.banyan.bench.cli.Main"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
     }

@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One node started from a config file, as an operator does; talked to through its admin interface. */
 final class NodeProcess {
@@ -34,6 +36,7 @@ final class NodeProcess {
     private final Path directory;
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(SOON).build();
     private List<String> runner = List.of();
+    private String classPath = CommandProcess.THIS_BUILD;
     private Process process;
     private int lives;
 
@@ -49,11 +52,17 @@ final class NodeProcess {
         runner = words;
     }
 
+    /** From its next start on it runs the build that has this class path. */
+    NodeProcess install(String build) {
+        classPath = build;
+        return this;
+    }
+
     /** Starts it, again if it ran before; returns at once. */
     NodeProcess start() throws IOException {
         Files.deleteIfExists(directory.resolve("state/admin.address"));
         Path output = directory.resolve("output-" + ++lives);
-        ProcessBuilder builder = CommandProcess.of("node", "--config", config.toString());
+        ProcessBuilder builder = CommandProcess.from(classPath, "node", "--config", config.toString());
         builder.command().addAll(0, runner);
         process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -118,7 +127,12 @@ final class NodeProcess {
 
     /** Sends it so slowly that it can be caught on its way. @return where the admin interface has the transfer */
     String sendSlowly(Path file) throws IOException {
-        ObjectNode order = JSON.createObjectNode().put("file", file.toString()).put("limit", SLOWLY);
+        return sendAt(SLOWLY, file);
+    }
+
+    /** The same with that limit. */
+    String sendAt(String limit, Path file) throws IOException {
+        ObjectNode order = JSON.createObjectNode().put("file", file.toString()).put("limit", limit);
         return "/v1/transfers/" + send(order).path("id").asText();
     }
 
@@ -137,13 +151,37 @@ final class NodeProcess {
         return exchange(path, body);
     }
 
+    /** The lines of an answer that lasts, as they come. */
+    Stream<String> lines(String path) throws IOException, InterruptedException {
+        return http.send(request(path).build(), HttpResponse.BodyHandlers.ofLines())
+                .body();
+    }
+
+    /** Opens a WebSocket whose answers nobody reads. */
+    WebSocket socket(String path) throws IOException {
+        return http.newWebSocketBuilder()
+                .connectTimeout(SOON)
+                .header("Authorization", authorization())
+                .buildAsync(uri("ws", path), new WebSocket.Listener() {})
+                .join();
+    }
+
+    private URI uri(String scheme, String path) throws IOException {
+        return URI.create(scheme + "://"
+                + Files.readString(directory.resolve("state/admin.address")).strip() + path);
+    }
+
+    private String authorization() throws IOException {
+        return "Bearer "
+                + Files.readString(directory.resolve("state/admin.token")).strip();
+    }
+
+    private HttpRequest.Builder request(String path) throws IOException {
+        return HttpRequest.newBuilder(uri("http", path)).timeout(SOON).header("Authorization", authorization());
+    }
+
     private HttpResponse<String> exchange(String path, String body) throws IOException {
-        String address =
-                Files.readString(directory.resolve("state/admin.address")).strip();
-        String token = Files.readString(directory.resolve("state/admin.token")).strip();
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + path))
-                .timeout(SOON)
-                .header("Authorization", "Bearer " + token);
+        HttpRequest.Builder request = request(path);
         if (body != null) {
             request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body));
         }
