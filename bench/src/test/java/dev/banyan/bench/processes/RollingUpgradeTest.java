@@ -1,6 +1,7 @@
 package dev.banyan.bench.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -54,6 +55,13 @@ class RollingUpgradeTest {
                 node.signal("TERM");
                 assertThat(node.exitCode()).isZero();
                 node.install(CommandProcess.THIS_BUILD).start().awaitTreeOf(NODES);
+                // A root that starts again is a tree of its own at first.
+                await("one tree")
+                        .until(() -> fleet.node("n1")
+                                        .get("/v1/status")
+                                        .at("/place/subtreeMembers")
+                                        .asInt()
+                                == NODES - 1);
                 topic.subscribeAt(node);
                 topic.assertUnbroken();
                 node.awaitTransfer(

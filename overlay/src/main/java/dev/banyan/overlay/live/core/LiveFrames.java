@@ -143,6 +143,8 @@ final class LiveFrames {
             Stream stream = state.newStream(frame.stream(), false);
             if (stream != null) {
                 stream.revivedAt = revivedAt;
+                stream.inherited =
+                        state.root && !state.reportedTo && frame.last().number() > 0;
             }
             return stream;
         }

@@ -51,6 +51,9 @@ final class LiveState {
     PeerLink parent;
 
     boolean root;
+
+    /** Whether a child has ever reported. Until then a root does not know which streams its group had before this node started. */
+    boolean reportedTo;
     /** Whose floors these are; null before there were any. */
     @Nullable
     RootTerm term;

@@ -142,6 +142,7 @@ final class Reports {
 
     /** A child's report: the facts, before anything is derived from them. */
     void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
+        state.reportedTo = true;
         child.height = report.height();
         roster.apply(child.peer, report.certificates());
         report.topics().forEach(audience -> interests.childWants(child, audience));

@@ -21,6 +21,11 @@ public record StartAt(long number) {
         }
     }
 
+    /** Whether it names a message. */
+    boolean isNumber() {
+        return number != EARLIEST_NUMBER && number != LATEST_NUMBER;
+    }
+
     /** Whether only what comes from now on is wanted. */
     public boolean isLatest() {
         return number == LATEST_NUMBER;

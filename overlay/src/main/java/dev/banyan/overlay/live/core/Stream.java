@@ -16,6 +16,8 @@ final class Stream {
     final boolean local;
     /** It was opened after all subscriptions of this node that were ready then. */
     final boolean fresh;
+    /** It had messages when the first child of this new root told of it: it only seems fresh. */
+    boolean inherited;
 
     final List<Channel> channels = new ArrayList<>(4);
     final List<Cursor> subscribers = new ArrayList<>(2);

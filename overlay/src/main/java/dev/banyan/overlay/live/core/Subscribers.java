@@ -77,7 +77,7 @@ final class Subscribers {
         long fromNumber;
         if (stream.revivedAt != null && awaited) {
             fromNumber = LiveEffect.StreamStarted.GO_ON;
-        } else if (stream.fresh && awaited) {
+        } else if (stream.fresh && awaited && !(stream.inherited && subscription.start.isNumber())) {
             fromNumber = 1;
         } else if (subscription.start.isLatest()) {
             at = stream.boundaryAtOrBelow(latest.offset());

@@ -35,6 +35,28 @@ class LateSubscriberTest extends OneNode {
         assertThat(firstOf(new StartAt(2))).containsExactly(2L);
     }
 
+    /** A subscriber asks for message 3 at a root that has just started; then a child tells of a stream that is so far. */
+    private List<Long> firstAtANewRoot(Position last) {
+        core.rootChanged(++now, true);
+        assertThat(firstOf(new StartAt(3))).isEmpty();
+        opensAChild(LINK, PEER);
+        List<LiveEffect> effects =
+                says(new LiveFrame.StreamTold(1, STREAM, Position.START, last, last.offset(), 0, true));
+        return only(LiveEffect.StreamStarted.class, effects).stream()
+                .map(LiveEffect.StreamStarted::fromNumber)
+                .toList();
+    }
+
+    @Test
+    void goesOnWithTheMessageThatItNamesAtARootThatWasStartedAgain() {
+        assertThat(firstAtANewRoot(LAST)).containsExactly(3L);
+    }
+
+    @Test
+    void getsAllOfANewStreamThereWhicheverMessageItNames() {
+        assertThat(firstAtANewRoot(Position.START)).containsExactly(1L);
+    }
+
     @Test
     void getsAllOfAStreamThatIsOpenedAfterItWasReady() {
         core.rootChanged(++now, true);
