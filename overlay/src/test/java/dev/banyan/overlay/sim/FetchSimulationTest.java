@@ -144,7 +144,13 @@ class FetchSimulationTest {
     void theOthersGoOnWhereAFetcherDies(long seed) {
         SimGroup group = grown(seed);
         fetchSlowly(group, new SplittableRandom(seed));
+        boolean wasRoot = SimNames.index(fetcher(group).id()) == 0;
         group.crash(SimNames.index(fetcher(group).id()));
+        long before = group.origin().sentBytes();
+        group.simulation().runFor(Duration.ofSeconds(5));
+        assertThat(wasRoot || group.origin().sentBytes() > before)
+                .as("another one fetches; " + SimGroups.rerun(group.simulation()))
+                .isTrue();
         getIt(group, all(), Duration.ofSeconds(30));
         assertFetched(group, 1.25);
         assertThat(group.origin().servedTwiceBytes()).isZero();

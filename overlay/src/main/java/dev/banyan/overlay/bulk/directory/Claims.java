@@ -24,6 +24,9 @@ final class Claims {
      * on a busy machine members say nothing for seconds: a second fetch would make that worse.
      */
     static final Duration STALL = Duration.ofSeconds(6);
+    /** A member claims content of which nothing has come for this time. The root grants it that soon only if the fetcher has died. */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
     /** How often claims, and news of a fetch, are repeated. */
     private static final Duration REPEAT = Duration.ofMillis(250);
     /** How long a member must have been without a parent before it decides: most find another one sooner. */
@@ -32,7 +35,7 @@ final class Claims {
      * How long a member gets nothing of content that another one has whole before it may fetch it too. Narrow links leave members without
      * bytes for seconds, and another fetch takes everybody's links away.
      */
-    private static final Duration SLOW_GROUP = Duration.ofSeconds(10);
+    private static final Duration SLOW_GROUP = Duration.ofSeconds(14);
     /** How long a fetch is remembered of which nothing is heard. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
     /** Most keys for which claims are passed on, and most fetches that are remembered. */
@@ -180,7 +183,7 @@ final class Claims {
     }
 
     private static boolean isStalled(Want want, long nowNanos) {
-        return nowNanos - want.heardNanos >= STALL.toNanos();
+        return nowNanos - want.heardNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
     }
 
     private static boolean isDue(Want want, long nowNanos) {
@@ -208,7 +211,7 @@ final class Claims {
                 continue;
             }
             if (want.grant == 0 && !stalled && transfers.fetched(entry.getKey()) != null) {
-                next = Math.min(next, want.heardNanos + STALL.toNanos());
+                next = Math.min(next, want.heardNanos + QUIET.toNanos());
             } else if (want.grant == 0 || !stalled || !isFetchedHere(entry.getKey())) {
                 next = Math.min(next, Math.max(nowNanos, want.saidNanos + REPEAT.toNanos()));
             }
