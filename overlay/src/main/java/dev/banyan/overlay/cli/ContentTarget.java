@@ -89,7 +89,9 @@ final class ContentTarget implements AutoCloseable {
             throw new CommandFailedException(
                     "cannot write " + (part == null ? "to stdout" : part) + ": " + e.getMessage(), e);
         }
-        found.update(content, 0, length);
+        if (digest.isPresent()) {
+            found.update(content, 0, length);
+        }
         bytes += length;
     }
 
