@@ -123,7 +123,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- More than elsewhere: processes wait for each other much of the time. -->
-          <forkCount>3</forkCount>
+          <forkCount>4</forkCount>
         </configuration>
         <executions>
           <execution>

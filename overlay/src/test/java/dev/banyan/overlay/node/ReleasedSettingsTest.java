@@ -54,7 +54,7 @@ class ReleasedSettingsTest {
 
     @Test
     void everySettingThatIsShownIsExplained() {
-        Config shown = ConfigFactory.defaultReference().withOnlyPath("banyan");
+        Config shown = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan");
         assertThat(shown.entrySet())
                 .hasSizeBetween(50, 75)
                 .allSatisfy(entry -> assertThat(entry.getValue().origin().comments())
