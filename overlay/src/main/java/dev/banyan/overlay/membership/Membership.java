@@ -358,9 +358,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final class Effects implements MembershipEffect.Visitor {
         @Override
         public void join(MembershipEffect.Join effect) {
-            // Not as a seed: Pekko would have it compare configurations at each attempt, and drop a welcome that comes
-            // late. A
-            // seed that a hundred nodes ask then never gets done. The hail has compared versions already.
+            // Not by JoinSeedNodes, which compares configurations at each attempt and drops a late welcome:
+            // a seed that a hundred nodes ask never gets done. The hail has compared versions already.
             cluster.manager().tell(new Join(addressOf(effect.address())));
         }
 

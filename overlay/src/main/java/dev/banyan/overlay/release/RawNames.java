@@ -17,7 +17,7 @@ final class RawNames {
     private static final Path ROOT = Path.of(File.separator);
     private static final char ASCII_MAX = 0x7F;
 
-    /** Whether names that are UTF-8 need no URI, which takes ten times as long. Java on macOS would normalize them. */
+    /** Whether names that are UTF-8 need no URI, which is slow. Java on macOS would normalize them. */
     private static final boolean KEEPS_UTF_8 =
             "UTF-8".equals(System.getProperty("sun.jnu.encoding")) && "Linux".equals(System.getProperty("os.name"));
 

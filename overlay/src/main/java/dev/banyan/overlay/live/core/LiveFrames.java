@@ -144,7 +144,7 @@ final class LiveFrames {
             if (stream != null) {
                 stream.revivedAt = revivedAt;
                 stream.inherited =
-                        state.root && !state.reportedTo && frame.last().number() > 0;
+                        state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
             }
             return stream;
         }

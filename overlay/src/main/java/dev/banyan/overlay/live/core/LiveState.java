@@ -52,8 +52,8 @@ final class LiveState {
 
     boolean root;
 
-    /** Whether a child has ever reported. Until then a root does not know which streams its group had before this node started. */
-    boolean reportedTo;
+    /** Whether a child has ever reported, or a parent answered. Until then a root does not know which streams its group had before this node started. */
+    boolean hasHeardOfStreams;
     /** Whose floors these are; null before there were any. */
     @Nullable
     RootTerm term;

@@ -87,6 +87,7 @@ final class Reports {
 
     /** A parent has told all streams of a topic that was wished for. */
     void answered(PeerLink parent, String name) {
+        state.hasHeardOfStreams = true;
         if (audiencesTold.containsKey(name)) {
             parent.synced.add(name);
             changed(name);
@@ -142,7 +143,7 @@ final class Reports {
 
     /** A child's report: the facts, before anything is derived from them. */
     void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
-        state.reportedTo = true;
+        state.hasHeardOfStreams = true;
         child.height = report.height();
         roster.apply(child.peer, report.certificates());
         report.topics().forEach(audience -> interests.childWants(child, audience));

@@ -2,6 +2,7 @@ package dev.banyan.overlay.live.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.LinkRole;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,15 @@ class LateSubscriberTest extends OneNode {
     @Test
     void goesOnWithTheMessageThatItNamesAtARootThatWasStartedAgain() {
         assertThat(firstAtANewRoot(LAST)).containsExactly(3L);
+    }
+
+    @Test
+    void getsAllOfAStreamThatIsNewToALeafWhichBecameTheRoot() {
+        core.linkOpened(++now, PARENT_LINK, FAR, LinkRole.PARENT);
+        says(PARENT_LINK, new LiveFrame.TopicSynced(TOPIC));
+        core.linkClosed(++now, PARENT_LINK, true);
+
+        assertThat(firstAtANewRoot(LAST)).containsExactly(1L);
     }
 
     @Test
