@@ -71,6 +71,7 @@ final class NeighbourMessages {
                 return;
             }
             Share share = transfers.get(id);
+            boolean wasKnown = share != null;
             if (share == null) {
                 lifecycle.withdrawFor(message.header());
                 share = lifecycle.begin(
@@ -84,6 +85,9 @@ final class NeighbourMessages {
                 heardLimit(share, message.limit());
             }
             share.announcedBy(from, role, message);
+            if (wasKnown && message.content().isPresent()) {
+                share.contentCameLate(from);
+            }
         }
 
         private Optional<String> wrong(TransferMessage.Announce message) {

@@ -193,6 +193,17 @@ final class Share {
         partner.complete = message.complete();
     }
 
+    /**
+     * A neighbour has told the file after another one had announced it. A transfer takes content only when it begins, so this node needs a link
+     * after all. The neighbour may be the one that dials: a second announcement tells it.
+     */
+    void contentCameLate(NodeId peer) {
+        if (takesPart && !results.hasFile()) {
+            inlinePeers.remove(peer);
+            announce(peer);
+        }
+    }
+
     /** This node cannot give the file, and others want it from here: links that were not needed are, and neighbours are to know it. */
     void wantLinks() {
         results.loseFile();

@@ -118,6 +118,20 @@ class TransferDirectoryTest extends OneDirectory {
     }
 
     @Test
+    void dialsAParentWhoseContentComesAfterAChildHasAnnouncedTheFile() {
+        neighbours().from(CHILD, announce(FOREIGN, false));
+        from(PARENT, announceWhole(FOREIGN));
+        assertThat(effects(DirectoryEffect.OpenBulkLink.class)).hasSize(1);
+    }
+
+    @Test
+    void announcesAgainToAChildWhoseContentComesLate() {
+        neighbours().from(PARENT, announce(FOREIGN, false));
+        from(CHILD, announceWhole(FOREIGN));
+        assertThat(sentTo(CHILD)).contains(announce(FOREIGN, false));
+    }
+
+    @Test
     void contentOfAnotherLengthIsRefused() {
         Optional<InlineContent> lacking = Optional.of(new InlineContent(new byte[(int) FOREIGN.fileBytes() - 1]));
         neighbours().from(PARENT, new TransferMessage.Announce(FOREIGN, false, false, TransferLimit.NONE, lacking));
