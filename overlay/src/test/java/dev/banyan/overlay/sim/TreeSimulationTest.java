@@ -1,7 +1,15 @@
 package dev.banyan.overlay.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,10 +68,23 @@ class TreeSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theHeirTakesOverWhenTheRootDies(long seed) {
+    void theHeirTakesOverWhenTheRootDiesAndMembersWaitForItsFirstBeacon(long seed) {
         SimGroup group = grown(seed, 30, 4);
+        Map<NodeId, Long> heardNanos = new HashMap<>();
+        List<NodeId> hasty = new ArrayList<>();
+        group.observe((now, node, event) -> {
+            if (event instanceof TreeEvent.RootChanged) {
+                heardNanos.put(node, now);
+            } else if (event instanceof TreeEvent.Orphaned lost
+                    && lost.cause() == TreeEvent.Cause.BEACON_LOST
+                    && now - heardNanos.getOrDefault(node, 0L)
+                            < Duration.ofMillis(500).toNanos()) {
+                hasty.add(node);
+            }
+        });
         group.crash(0);
         SimGroups.becomesOneTree(group, Duration.ofSeconds(10));
+        assertThat(hasty).as(SimGroups.rerun(group.simulation())).isEmpty();
     }
 
     @ParameterizedTest

@@ -212,6 +212,8 @@ final class Place {
                     - FalseAlarms.MOST * context.settings.beaconTimeout().toNanos()
                     - 1;
             seemsLost = false;
+            // The first beacon of a root comes behind the word of it.
+            followedAtNanos = context.now();
         }
         root = newRoot;
     }
