@@ -173,9 +173,10 @@ final class Spool {
                 close(failure);
                 return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
             }
-            boolean wasOpen = file.isOpen();
+            // Asked first: the failure itself ends the transfer, on another thread and maybe at once.
+            boolean transferRan = file.isOpen() && !begun.isDone();
             file.fail(reason);
-            if (wasOpen && !begun.isDone()) {
+            if (transferRan) {
                 return CompletableFuture.failedStage(cannot(name, reason, failure));
             }
             // A transfer closes its file a moment before it says why it has ended.
