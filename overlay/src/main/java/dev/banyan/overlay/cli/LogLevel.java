@@ -54,7 +54,6 @@ public enum LogLevel {
         apply();
         applyAtMost("org.apache.pekko", warn);
         // Each connection that a node elsewhere does not take; whom it concerns is told by membership and journal.
-        applyAtMost("org.apache.pekko.stream.Materializer", error);
         applyAtMost("org.apache.pekko.remote.artery", error);
         // A port in use is told in one line by whoever wanted it.
         applyAtMost("org.apache.pekko.io.TcpListener", off);

@@ -1,11 +1,15 @@
 package dev.banyan.overlay.node;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +57,26 @@ class NodesInOneJvmTest {
                     .isFalse();
             nodes.node("paris").close();
             nodes.node("berlin").close();
+        }
+
+        assertThat(lines.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
+    }
+
+    @Test
+    void aControlConnectionThatBreaksIsNoWarning() throws Exception {
+        try (Nodes nodes = new Nodes(directory);
+                ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            peer.setSoTimeout((int) SOON.toMillis());
+            nodes.start(
+                    "berlin",
+                    settings -> settings.with("banyan.light", false)
+                            .withSeeds(List.of("127.0.0.1:" + peer.getLocalPort())));
+            // The node has two connections to a peer, and makes each again only after it has logged its end.
+            for (int connections = 0; connections < 5; connections++) {
+                try (Socket reset = peer.accept()) {
+                    reset.setSoLinger(true, 0);
+                }
+            }
         }
 
         assertThat(lines.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));

@@ -1,0 +1,25 @@
+package dev.banyan.overlay.node;
+
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps Pekko's warnings about single control connections out of the log, unless the log shows debug lines. Pekko warns of each connection that
+ * a peer refuses or resets, also when that peer leaves in order. Membership and the journal say which nodes are missing.
+ */
+public final class PekkoLogFilter extends Slf4jLoggingFilter {
+    /** Pekko calls it, as {@code pekko.logging-filter} says. */
+    public PekkoLogFilter(ActorSystem.Settings settings, EventStream events) {
+        super(settings, events);
+    }
+
+    @Override
+    public boolean isWarningEnabled(Class<?> logClass, String logSource) {
+        return super.isWarningEnabled(logClass, logSource)
+                && (logClass != Materializer.class
+                        || LoggerFactory.getLogger(logClass).isDebugEnabled());
+    }
+}
