@@ -55,9 +55,11 @@ class MemberListFrameTest {
                     ActorRefResolver.get(system).resolveActorRef(address + "/user/main/tree#" + random.nextInt());
             long uid = random.nextLong();
             members = members.addBinding(
-                    new SelfUniqueAddress(new UniqueAddress(address, uid)),
-                    key,
-                    new ClusterReceptionist.Entry(tree, uid, random.nextLong(1L << 40)));
+                            new SelfUniqueAddress(new UniqueAddress(address, uid)),
+                            key,
+                            new ClusterReceptionist.Entry(tree, uid, random.nextLong(1L << 40)))
+                    // The message has no deltas, and each further one would be merged with all before it.
+                    .resetDelta();
         }
         return members;
     }
