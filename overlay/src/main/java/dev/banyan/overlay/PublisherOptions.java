@@ -1,6 +1,8 @@
 package dev.banyan.overlay;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,8 +10,9 @@ import java.util.Optional;
  *
  * @param ack when a message counts as done
  * @param timeout how long a receipt is waited for; empty: 30 s
+ * @param receivers names and labels of the members whose subscriptions deliver the messages; empty: all
  */
-public record PublisherOptions(Ack ack, Optional<Duration> timeout) {
+public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String> receivers) {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
     private static final PublisherOptions DEFAULTS = new PublisherOptions(Ack.SENT, Optional.empty());
 
@@ -20,6 +23,12 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout) {
                         "the timeout of a receipt must be above zero and at most " + TIMEOUT_MAX + ", was " + atMost);
             }
         });
+        receivers = List.copyOf(receivers);
+    }
+
+    /** For all members that subscribe. */
+    public PublisherOptions(Ack ack, Optional<Duration> timeout) {
+        this(ack, timeout, List.of());
     }
 
     /** Messages are done when they are sent. */
@@ -29,11 +38,25 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout) {
 
     /** With messages that are done when that is so. */
     public PublisherOptions withAck(Ack when) {
-        return new PublisherOptions(when, timeout);
+        return new PublisherOptions(when, timeout, receivers);
     }
 
     /** With receipts that are waited for so long. */
     public PublisherOptions withTimeout(Duration atMost) {
-        return new PublisherOptions(ack, Optional.of(atMost));
+        return new PublisherOptions(ack, Optional.of(atMost), receivers);
+    }
+
+    /**
+     * With messages that only these members deliver. A label such as {@code role=web} stands for the members that have it when they read a
+     * message. The messages still travel to all members that subscribe, and receipts count all of these.
+     *
+     * @param namesAndLabels {@link Topic#publisher(PublisherOptions)} fails if one of them stands for no member
+     * @throws IllegalArgumentException if there is none
+     */
+    public PublisherOptions withReceivers(Collection<String> namesAndLabels) {
+        if (namesAndLabels.isEmpty()) {
+            throw new IllegalArgumentException("no receiver is named; to publish to all members leave them out");
+        }
+        return new PublisherOptions(ack, timeout, List.copyOf(namesAndLabels));
     }
 }

@@ -30,6 +30,8 @@ public interface Topic<T> {
     /**
      * Opens a publisher: what it says is numbered from 1 and kept in order. It costs this node and others some memory until it is
      * closed.
+     *
+     * @throws OverlayException if the options name a receiver that stands for no member
      */
     Publisher<T> publisher(PublisherOptions options);
 

@@ -32,6 +32,7 @@ final class TopicRoutes extends AllDirectives {
     static final String FROM = "from";
     static final String SLOW = "slow";
     static final String ACK = "ack";
+    static final String TO = "to";
     /** Receipts that go into one answer when they come faster than they are taken. */
     private static final int RECEIPTS_MAX = 256;
 
@@ -72,8 +73,11 @@ final class TopicRoutes extends AllDirectives {
     /** Publishes each binary message of a WebSocket until a text says that no more comes. */
     Route publish(String topic, Map<String, List<String>> parameters) {
         Ack ack = choice(Ack.class, ACK, value(parameters, ACK, "sent"));
-        Flow<byte[], Receipt, NotUsed> publisher =
-                backend.publish(topic, PublisherOptions.defaults().withAck(ack));
+        PublisherOptions options = PublisherOptions.defaults().withAck(ack);
+        if (parameters.containsKey(TO)) {
+            options = options.withReceivers(List.of(value(parameters, TO, "").split(",", -1)));
+        }
+        Flow<byte[], Receipt, NotUsed> publisher = backend.publish(topic, options);
         AtomicLong published = new AtomicLong();
         Flow<Message, Message, NotUsed> flow = streams.messages(this::checked)
                 .map(ByteString::toArray)

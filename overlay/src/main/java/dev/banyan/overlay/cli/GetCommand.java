@@ -2,6 +2,7 @@ package dev.banyan.overlay.cli;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.admin.SendReport;
 import dev.banyan.overlay.origin.NotSharedException;
 import dev.banyan.overlay.origin.Origin;
 import dev.banyan.overlay.origin.OriginContent;
@@ -83,6 +84,15 @@ public final class GetCommand implements Runnable {
             description = "Give up after so long, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
+    @Option(
+            names = "--to",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Also bring it to the stores of these members, as 'banyan preload' does, and wait for them. A label such as"
+                            + " role=web stands for all that have it.")
+    private List<String> to = List.of();
+
     @Option(names = "--no-origin", description = "Take only what members of the group have; do not have it fetched.")
     private boolean noOrigin;
 
@@ -133,10 +143,18 @@ public final class GetCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--json prints to stdout, where -o - sends the file; choose one");
         }
+        if (piped && !to.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--to prints its result to stdout, where -o - sends the file; choose one");
+        }
         Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
         long startNanos = System.nanoTime();
         try (ContentTarget target =
                 piped ? ContentTarget.stdout(stdout, options.digest()) : ContentTarget.file(file, options.digest())) {
+            // First, so that the others take it while it comes.
+            Optional<SendReport> preload = to.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(PreloadCommand.begin(console, node.client(), uri, options, to, 0));
             String from;
             try {
                 from = take(uri, options, target, startNanos);
@@ -150,6 +168,8 @@ public final class GetCommand implements Runnable {
             } else if (!piped) {
                 console.print(file.toString());
             }
+            preload.ifPresent(begun -> new SentReport(console, new JvmSignals(), node, SendWait.FOR_ALL, json)
+                    .follow(node.client(), begun));
         }
     }
 

@@ -126,14 +126,25 @@ public final class PreloadCommand implements Runnable {
     }
 
     private void preload(AdminClient client, URI uri, FetchOptions options) {
-        SendReport begun = client.preload(
+        SendReport begun = begin(console, client, uri, options, names, members);
+        new SentReport(console, signals, node, members > 0 ? new SendWait(members) : SendWait.FOR_ALL, json)
+                .follow(client, begun);
+    }
+
+    /**
+     * Has the node begin to bring a file to others.
+     *
+     * @param names names and labels; empty for all
+     * @param members how many get it, whichever; 0 for those that are named
+     */
+    static SendReport begin(
+            Console console, AdminClient client, URI uri, FetchOptions options, List<String> names, int members) {
+        return client.preload(
                 uri,
                 options,
                 names,
                 members,
                 () -> console.note("banyan: the node waits for the file, which somebody else fetches already"));
-        new SentReport(console, signals, node, members > 0 ? new SendWait(members) : SendWait.FOR_ALL, json)
-                .follow(client, begun);
     }
 
     private void preload(ImageName image, FetchOptions options) {

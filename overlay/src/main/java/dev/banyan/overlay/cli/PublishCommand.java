@@ -49,6 +49,14 @@ public final class PublishCommand implements Runnable {
                             + " printed for each (default: ${DEFAULT-VALUE}).")
     private Acknowledgement ack = Acknowledgement.sent;
 
+    @Option(
+            names = "--to",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Only subscribers at these members get the messages. A label such as role=web stands for all that have it.")
+    private List<String> to = List.of();
+
     @Option(names = "--json", description = "With --ack all: print one JSON object per message.")
     private boolean json;
 
@@ -75,7 +83,7 @@ public final class PublishCommand implements Runnable {
         long published = MessageSocket.send(
                 node.client(),
                 TopicPath.of(topic, "publish"),
-                "ack=" + ack.name(),
+                "ack=" + ack.name() + (to.isEmpty() ? "" : "&to=" + TopicPath.encoded(String.join(",", to))),
                 path == null ? Lines.of(stdin) : whole(path),
                 this::published,
                 "publishing ended");

@@ -79,6 +79,7 @@ public final class GroupMember implements Group {
     private final Tables tables;
     private final QuestionDesk questions;
     private final MemberLabels labels;
+    private final GroupAddressees addressees;
     private final Releases releases;
     private final RoundTrips roundTrips;
     private final CompletableFuture<Group> placed = new CompletableFuture<>();
@@ -115,13 +116,14 @@ public final class GroupMember implements Group {
         this.lifeCount = 1;
         this.labels = new MemberLabels(tables);
         labels.write(settings.labels());
+        this.addressees = new GroupAddressees(host.self().name(), labels, this::memberNames);
         this.releases = new Releases(
                 questions,
                 settings.state().valueBytesMax(),
                 () -> life.loop().transfers().receiveDirectory(),
                 (directory, version, here, options) -> life.sendBack(directory, version, here, options));
         this.roundTrips = new RoundTrips(questions, this::loop);
-        this.topics = new Topics(name, new PresentStreams(), settings.topic(), host.nanoClock());
+        this.topics = new Topics(name, new PresentStreams(), settings.topic(), host.nanoClock(), addressees);
         ended.thenRun(() -> placed.completeExceptionally(
                 new OverlayException("this node has left group " + name + " before it had a place in it")));
     }
@@ -144,6 +146,10 @@ public final class GroupMember implements Group {
     /** What this member says of itself from now on, in place of the labels of its settings. */
     public void relabel(SortedMap<String, String> changed) {
         labels.replace(changed);
+    }
+
+    private List<String> memberNames() {
+        return life.known().stream().map(NodeId::name).sorted().toList();
     }
 
     // ---- after a fault
@@ -295,12 +301,12 @@ public final class GroupMember implements Group {
 
         @Override
         public Collection<String> members() {
-            return life.known().stream().map(NodeId::name).sorted().toList();
+            return memberNames();
         }
 
         @Override
         public List<String> named(List<String> namesAndLabels) {
-            return labels.named(namesAndLabels);
+            return addressees.named(namesAndLabels);
         }
 
         @Override

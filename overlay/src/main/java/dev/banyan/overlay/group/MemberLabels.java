@@ -9,6 +9,7 @@ import dev.banyan.tree.config.Section;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -23,6 +24,8 @@ final class MemberLabels {
     private static final int BYTES_MAX = 1000;
 
     private final StateTable<String> table;
+    /** What was written here last, each as {@code role=web}. */
+    private volatile Set<String> own = Set.of();
 
     MemberLabels(Tables tables) {
         this.table = tables.reserved(TABLE, TopicCodec.text());
@@ -53,17 +56,25 @@ final class MemberLabels {
 
     void write(SortedMap<String, String> labels) {
         if (!labels.isEmpty()) {
-            table.put(written(labels));
+            String written = written(labels);
+            own = Set.copyOf(written.lines().toList());
+            table.put(written);
         }
     }
 
     /** In place of those written before; perhaps none. */
     void replace(SortedMap<String, String> labels) {
         if (labels.isEmpty()) {
+            own = Set.of();
             table.remove();
         } else {
             write(labels);
         }
+    }
+
+    /** Whether this member has that label, written as {@code role=web}. */
+    boolean isOwn(String label) {
+        return own.contains(label);
     }
 
     /** Those of a member; none if it has not said any. */

@@ -46,7 +46,11 @@ public final class QuestionDesk {
         /** Names of all members that are known now. */
         Collection<String> members();
 
-        /** The names, with those of all that have a label in its place. */
+        /**
+         * The names, with those of all that have a label in its place.
+         *
+         * @throws OverlayException if one of them stands for no member
+         */
         List<String> named(List<String> namesAndLabels);
 
         /** Completes what applications wait for. */
@@ -155,11 +159,6 @@ public final class QuestionDesk {
         }
         Collection<String> members = group.members();
         List<String> names = group.named(to);
-        for (String name : names) {
-            if (!members.contains(name)) {
-                throw new OverlayException("no member is called " + name + "; 'banyan members' prints who there is");
-            }
-        }
         if (String.join("", names).length() > NAMES_CHARS_MAX) {
             throw new OverlayException(names.size() + " members are too many to be named; ask all");
         }

@@ -33,6 +33,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final Ack ack;
+    private final List<String> receivers;
     private final Duration timeout;
     private final Executor callbacks;
     private final Audience audience;
@@ -52,9 +53,11 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PublisherId id;
 
     LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
+        wiring.addressees().require(options.receivers());
         this.wiring = wiring;
         this.codec = codec;
         this.ack = options.ack();
+        this.receivers = options.receivers();
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
         this.callbacks = new InOrder(wiring.runtime().callbacks());
         this.audience = new Audience(wiring.topic(), wiring.runtime().timer(), callbacks);
@@ -80,7 +83,7 @@ final class LivePublisher<T> implements Publisher<T> {
     public CompletionStage<Receipt> publish(T value, Headers headers) {
         CompletableFuture<Receipt> receipt = new CompletableFuture<>();
         try {
-            OutgoingMessage message = OutgoingMessage.of(wiring, codec, value, headers);
+            OutgoingMessage message = encode(value, headers);
             if (!add(message, receipt)) {
                 throw new OverlayException(
                         "no room for " + message.bytes() + " bytes in the buffer of publisher " + name()
@@ -101,7 +104,7 @@ final class LivePublisher<T> implements Publisher<T> {
 
     @Override
     public boolean tryPublish(T value, Headers headers) {
-        return add(OutgoingMessage.of(wiring, codec, value, headers), null);
+        return add(encode(value, headers), null);
     }
 
     @Override
@@ -158,7 +161,11 @@ final class LivePublisher<T> implements Publisher<T> {
 
     /** What to publish for a value, without headers. */
     OutgoingMessage encode(T value) {
-        return OutgoingMessage.of(wiring, codec, value, Headers.NONE);
+        return encode(value, Headers.NONE);
+    }
+
+    private OutgoingMessage encode(T value, Headers headers) {
+        return OutgoingMessage.of(wiring, codec, value, Address.add(headers, receivers));
     }
 
     /**

@@ -44,6 +44,7 @@ final class Reception<T> {
     }
 
     private final TopicCodec<T> codec;
+    private final Addressees addressees;
     private final Predicate<OverlayException> goesOn;
     private final Unfinished unfinished;
     private final int lostLimit;
@@ -60,8 +61,9 @@ final class Reception<T> {
     private Optional<String> failure = Optional.empty();
 
     /** @param goesOn whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
-    Reception(TopicCodec<T> codec, TopicSettings settings, Predicate<OverlayException> goesOn) {
+    Reception(TopicCodec<T> codec, TopicSettings settings, Addressees addressees, Predicate<OverlayException> goesOn) {
         this.codec = codec;
+        this.addressees = addressees;
         this.goesOn = goesOn;
         this.unfinished = new Unfinished(settings.unfinishedLimitBytes());
         this.lostLimit = settings.lostLimit();
@@ -94,14 +96,15 @@ final class Reception<T> {
      */
     @Nullable
     Delivery<T> next() {
-        Delivery<T> ready = told.poll();
-        if (ready != null) {
-            return ready;
+        Delivery<T> next = told.poll();
+        while (next == null && current != null) {
+            next = read(current);
         }
-        Reading reading = current;
-        if (reading == null) {
-            return null;
-        }
+        return next;
+    }
+
+    /** Null if the message is for other members, or nothing more of the stream is here. */
+    private @Nullable Delivery<T> read(Reading reading) {
         MessageReader reader = reading.reader;
         int before = reader.position();
         try {
@@ -120,10 +123,15 @@ final class Reception<T> {
         return null;
     }
 
-    private Delivery<T> message(Reading reading, MessageReader reader) {
+    private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
-            Headers headers = reader.hasHeaders() ? HeaderBlock.decode(body) : Headers.NONE;
+            Headers headers = reader.hasHeaders()
+                    ? Address.open(HeaderBlock.decode(body), addressees).orElse(null)
+                    : Headers.NONE;
+            if (headers == null) {
+                return null;
+            }
             T value = codec.decode(body);
             if (value == null) {
                 throw new IOException("the codec returned null");

@@ -36,7 +36,7 @@ final class SubscriptionReader<T> {
         this.wiring = wiring;
         this.bufferBytes = wiring.settings().subscriberBufferBytes();
         this.inbox = new Inbox(wiring.runtime().callbacks(), wake);
-        this.reception = new Reception<>(codec, wiring.settings(), goesOn);
+        this.reception = new Reception<>(codec, wiring.settings(), wiring.addressees(), goesOn);
     }
 
     /** Subscribes. */

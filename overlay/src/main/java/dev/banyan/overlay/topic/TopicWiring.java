@@ -7,4 +7,5 @@ import dev.banyan.overlay.live.LiveStreams;
  *
  * @param topic its name
  */
-record TopicWiring(String topic, LiveStreams streams, TopicSettings settings, TopicRuntime runtime) {}
+record TopicWiring(
+        String topic, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, Addressees addressees) {}

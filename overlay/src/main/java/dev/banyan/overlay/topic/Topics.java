@@ -17,20 +17,23 @@ public final class Topics {
     private final LiveStreams streams;
     private final TopicSettings settings;
     private final TopicRuntime runtime;
+    private final Addressees addressees;
 
     /**
      * @param group its name
      * @param nanoClock monotonic
      */
-    public Topics(String group, LiveStreams streams, TopicSettings settings, LongSupplier nanoClock) {
-        this(group, streams, settings, TopicRuntime.of(nanoClock));
+    public Topics(
+            String group, LiveStreams streams, TopicSettings settings, LongSupplier nanoClock, Addressees addressees) {
+        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees);
     }
 
-    Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime) {
+    Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, Addressees addressees) {
         this.group = group;
         this.streams = streams;
         this.settings = settings;
         this.runtime = runtime;
+        this.addressees = addressees;
     }
 
     /** What the topics of the group take at this node. */
@@ -68,6 +71,6 @@ public final class Topics {
             throw new OverlayException(
                     "'" + name + "' is no name for a topic of group " + group + ": " + e.getMessage(), e);
         }
-        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime), codec);
+        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees), codec);
     }
 }

@@ -54,13 +54,14 @@ class CommandsOnNodesTest {
     static void startNodes() throws Exception {
         Files.createDirectory(received());
         Files.createDirectory(spool());
-        first = start("a", "");
+        first = start("a", "labels.zone = north");
         second = start(
                 "b",
                 "seed-nodes = [\""
                         + new AdminClient(NodeAddress.find(config("a"), List.of()))
                                 .status()
-                                .controlAddress() + "\"]\n  bulk.receive-directory = \"" + received() + '"');
+                                .controlAddress() + "\"]\n  labels.zone = south\n  bulk.receive-directory = \""
+                        + received() + '"');
         await().until(() -> {
             AdminClient client = new AdminClient(NodeAddress.find(config("b"), List.of()));
             return "a".equals(client.status().place().parent())
@@ -153,6 +154,61 @@ class CommandsOnNodesTest {
             console.run("reload", "--node", config("b").toString());
         }
         assertThat(console.out()).contains("holds now: banyan.labels.role = nothing (was web)");
+    }
+
+    private static void awaitLabels() {
+        AdminClient client = new AdminClient(NodeAddress.find(config("a"), List.of()));
+        await().until(() -> client.members().stream()
+                .anyMatch(member -> "south".equals(member.labels().get("zone"))));
+    }
+
+    @Test
+    void aSubscriberGetsWhatIsPublishedToItsLabelOrNameAndNothingElse() {
+        awaitLabels();
+        TestConsole reader = new TestConsole();
+        CompletableFuture<Integer> reading =
+                CompletableFuture.supplyAsync(() -> subscribe(reader, "zones", "--count", "2"), THREADS);
+        await().until(() -> reader.err().contains("subscribed to zones"));
+
+        for (String to : List.of("zone=north", "zone=south", "a", "a,b")) {
+            TestConsole writer = new TestConsole();
+            assertThat(publish(writer, "for " + to + "\n", "zones", "--ack", "all", "--to", to))
+                    .as(writer.err())
+                    .isEqualTo(ExitCode.OK);
+        }
+
+        assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.OK);
+        assertThat(reader.out().lines()).containsExactlyInAnyOrder("for zone=south", "for a,b");
+    }
+
+    @Test
+    void publishingToNobodyFailsAndNamesWhatStandsForNoMember() {
+        TestConsole writer = new TestConsole();
+        assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);
+        assertThat(publish(writer, "lost\n", "zones", "--to", "b,bb")).isEqualTo(ExitCode.FAILED);
+        assertThat(writer.err()).contains("no member has the label zone=east", "no member is called bb");
+    }
+
+    @Test
+    void getAlsoBringsTheFileToTheMembersWithALabel() throws IOException {
+        awaitLabels();
+        byte[] content = new byte[700_000];
+        new Random(3).nextBytes(content);
+        Path file = directory.resolve("labelled.bin");
+        try (WebServer server = new WebServer().file("/labelled.bin", content, "\"1\"")) {
+            String url = server.uri("/labelled.bin").toString();
+            TestConsole here = new TestConsole();
+            assertThat(here.run(with(new String[] {"get", url, "-o", file.toString(), "--to", "zone=south"}, "a")))
+                    .as(here.err())
+                    .isEqualTo(ExitCode.OK);
+            assertThat(file).hasBinaryContent(content);
+            assertThat(here.out()).contains("1 of 1 verified");
+
+            TestConsole there = new TestConsole();
+            there.run(with(new String[] {"get", url, "-o", file.toString(), "--json"}, "b"));
+            assertThat(there.out()).contains("\"from\":\"STORE\"");
+            assertThat(server.sentBytes()).isEqualTo(content.length);
+        }
     }
 
     private static int publish(TestConsole console, String stdin, String... arguments) {

@@ -38,7 +38,7 @@ class LivePublisherTest {
     }
 
     private <T> Publisher<T> publisher(TopicCodec<T> codec, PublisherOptions options, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime())
+        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
                 .topic("news", codec)
                 .publisher(options);
     }
@@ -441,7 +441,7 @@ class LivePublisherTest {
 
     @Test
     void aNameThatIsNoneIsRefused() {
-        Topics topics = new Topics("g", streams, ManualRuntime.settings(), runtime.runtime());
+        Topics topics = new Topics("g", streams, ManualRuntime.settings(), runtime.runtime(), OnlyMember.A);
         assertThatThrownBy(() -> topics.topic(" ", TopicCodec.text()))
                 .isInstanceOf(OverlayException.class)
                 .hasMessageContainingAll("' '", "group g", "200");

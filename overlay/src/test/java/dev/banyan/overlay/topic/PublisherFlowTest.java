@@ -49,7 +49,7 @@ class PublisherFlowTest {
     }
 
     private Publisher<byte[]> publisher(PublisherOptions options, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime())
+        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
                 .topic("news", TopicCodec.bytes())
                 .publisher(options);
     }

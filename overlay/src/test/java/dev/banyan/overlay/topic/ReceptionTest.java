@@ -16,6 +16,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ class ReceptionTest {
     private static final long GO_ON = LiveEffect.StreamStarted.GO_ON;
 
     private final Reception<String> reception =
-            new Reception<>(TopicCodec.text(), ManualRuntime.settings(), failure -> false);
+            new Reception<>(TopicCodec.text(), ManualRuntime.settings(), OnlyMember.A, failure -> false);
 
     /** What there is to deliver, in short. */
     private List<String> read() {
@@ -135,10 +136,40 @@ class ReceptionTest {
         assertThat(started(4, GO_ON)).containsExactly("2..4 RELEASED");
     }
 
+    private static byte[] messageFor(String text, String... receivers) {
+        return Frames.message(
+                Address.add(Headers.of("k", "v"), List.of(receivers)), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void messagesForOtherMembersAreLeftOutWithoutAGapAndCountAsRead() {
+        started(0, GO_ON);
+        byte[][] messages = {
+            messageFor("one", "b"),
+            messageFor("two", "role=db", "role=web"),
+            messageFor("three", "role=webs", "aa"),
+            messageFor("four", "role=db"),
+            messageFor("five", "a"),
+            messageFor("six", "b")
+        };
+        assertThat(delivered(messages)).containsExactly("2=two", "5=five");
+        assertThat(reception.workedOffBytes()).isEqualTo(Frames.together(messages).length);
+    }
+
+    @Test
+    void aMessageForThisMemberHasTheHeadersOfItsPublisherAlone() {
+        started(0, GO_ON);
+        comes(messageFor("one", "a"));
+        assertThat(((Delivery.Message<String>) reception.next()).headers()).isEqualTo(Headers.of("k", "v"));
+    }
+
     @Test
     void onlySoManyLostStreamsAreRemembered() {
         Reception<String> forgetful = new Reception<>(
-                TopicCodec.text(), ManualRuntime.settings("banyan.live.tombstone-limit = 2"), failure -> false);
+                TopicCodec.text(),
+                ManualRuntime.settings("banyan.live.tombstone-limit = 2"),
+                OnlyMember.A,
+                failure -> false);
         for (int number = 1; number <= 3; number++) {
             StreamId stream = new StreamId("news", STREAM.publisher(), number);
             forgetful.started(stream, new Position(10, 1000), GO_ON);
@@ -208,6 +239,7 @@ class ReceptionTest {
         Reception<byte[]> small = new Reception<>(
                 TopicCodec.bytes(),
                 ManualRuntime.settings("banyan.live.window = 64 KiB", "banyan.topic.unfinished-limit = 64 KiB"),
+                OnlyMember.A,
                 failure -> false);
         byte[] message = Frames.message(Headers.NONE, new byte[100_000]);
         small.started(STREAM, Position.START, 1);

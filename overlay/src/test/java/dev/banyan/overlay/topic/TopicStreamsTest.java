@@ -77,7 +77,8 @@ class TopicStreamsTest {
     }
 
     private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime()).topic("news", codec);
+        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
+                .topic("news", codec);
     }
 
     private void pumpUntil(BooleanSupplier condition) {

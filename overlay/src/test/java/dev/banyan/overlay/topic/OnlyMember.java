@@ -1,0 +1,16 @@
+package dev.banyan.overlay.topic;
+
+import java.util.List;
+
+/** The member "a" with the label role=web. Publishers may name anybody. */
+final class OnlyMember implements Addressees {
+    static final Addressees A = new OnlyMember();
+
+    @Override
+    public void require(List<String> namesAndLabels) {}
+
+    @Override
+    public boolean isThisMember(String nameOrLabel) {
+        return nameOrLabel.equals("a") || nameOrLabel.equals("role=web");
+    }
+}
