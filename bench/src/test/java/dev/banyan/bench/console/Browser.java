@@ -13,10 +13,15 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** Chromium and its driver as the system has them on the PATH. */
-final class Browser {
+public final class Browser {
     private Browser() {}
 
-    static Optional<Path> program(String name) {
+    /** Whether both are installed. */
+    public static boolean isInstalled() {
+        return program("chromium").isPresent() && program("chromedriver").isPresent();
+    }
+
+    private static Optional<Path> program(String name) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
@@ -24,7 +29,7 @@ final class Browser {
     }
 
     /** @param profile an empty directory */
-    static ChromeDriver start(Path profile) {
+    public static ChromeDriver start(Path profile) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(program("chromium").orElseThrow().toFile());
         options.addArguments(

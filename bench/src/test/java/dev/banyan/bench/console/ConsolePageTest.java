@@ -43,10 +43,7 @@ class ConsolePageTest {
 
     @BeforeAll
     static void openTheConsole() throws Exception {
-        assumeTrue(
-                Browser.program("chromium").isPresent()
-                        && Browser.program("chromedriver").isPresent(),
-                "needs chromium and chromium-driver");
+        assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
         Path config = Files.writeString(directory.resolve("node.conf"), """
                 banyan {
                   name = a

@@ -16,13 +16,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator of Debian meets: installation with all that it needs, a node after one line of settings, removal, return and purge. */
+/** What an operator of Debian meets: installation with all that it needs, a node after one line of settings, upgrade, removal, return and purge. */
 @Tag("packages")
 @Tag("long")
 @EnabledIf(value = "dev.banyan.bench.packages.CleanSystem#isPossible", disabledReason = "needs root and debootstrap")
 class DebianInstallationTest {
     private static final String INSTALL =
-            "apt-get update && apt-get install -y --no-install-recommends /root/banyan.deb";
+            "apt-get update && apt-get install -y --allow-downgrades --no-install-recommends /root/banyan.deb";
+
+    /** Installs the same package under a higher version. */
+    private static final String UPGRADE = "cd /root && dpkg-deb -R banyan.deb next"
+            + " && sed -i 's/^Version: .*/&+next/' next/DEBIAN/control && dpkg-deb -Znone -b next next.deb && dpkg -i next.deb";
 
     @TempDir
     Path directory;
@@ -40,10 +44,17 @@ class DebianInstallationTest {
         Files.writeString(settings, "banyan.name = berlin\n", StandardOpenOption.APPEND);
         runNode(system);
 
+        Path received = Files.writeString(system.root.resolve("var/lib/banyan/received/kept"), "kept");
+        system.run("sh", "-c", UPGRADE);
+        assertThat(system.run("dpkg-query", "-W", "banyan")).contains("+next");
+        assertThat(settings).content().endsWith("banyan.name = berlin\n");
+        runNode(system);
+
         Path state = system.root.resolve("var/lib/banyan/state");
         system.run("apt-get", "remove", "-y", "banyan");
         assertThat(settings).content().endsWith("banyan.name = berlin\n");
         assertThat(state).isNotEmptyDirectory();
+        assertThat(received).hasContent("kept");
 
         system.run("sh", "-c", INSTALL);
         assertThat(settings).content().endsWith("banyan.name = berlin\n");

@@ -166,6 +166,16 @@ final class NodeProcess {
                 .join();
     }
 
+    /** An address that opens its console once. */
+    String console() throws IOException {
+        return uri(
+                        "http",
+                        JSON.readTree(post("/v1/console", "{}").body())
+                                .path("path")
+                                .asText())
+                .toString();
+    }
+
     private URI uri(String scheme, String path) throws IOException {
         return URI.create(scheme + "://"
                 + Files.readString(directory.resolve("state/admin.address")).strip() + path);
