@@ -53,6 +53,30 @@ class TreeSimulationTest {
         SimGroups.becomesOneTree(group, Duration.ofSeconds(12));
     }
 
+    /** A member that stands still closes no link, so only the time tells the root that it does not come back. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theRootStrikesARelayThatStandsStillAndItsChildWhichDiedUnseen(long seed) {
+        SimGroup group = grown(seed, 12, 2);
+        SimNode root = group.alive().stream()
+                .filter(node -> node.attachment().parent().isEmpty())
+                .findFirst()
+                .orElseThrow();
+        SimNode child = group.alive().stream()
+                .filter(node -> !node.attachment().parent().orElse(root.id()).equals(root.id()))
+                .findFirst()
+                .orElseThrow();
+        NodeId relay = child.attachment().parent().orElseThrow();
+
+        group.simulation().freeze(SimNames.index(relay));
+        group.crash(SimNames.index(child.id()));
+        group.simulation().runFor(Duration.ofSeconds(15));
+
+        List<NodeId> counted = new ArrayList<>();
+        root.attachment().forEachInSubtree((member, parent) -> counted.add(member.id()));
+        assertThat(counted).as(SimGroups.rerun(group.simulation())).hasSize(9).doesNotContain(relay, child.id());
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void twoTreesBecomeOneAfterAPartition(long seed) {
