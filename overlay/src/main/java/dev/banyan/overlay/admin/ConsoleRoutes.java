@@ -2,6 +2,7 @@ package dev.banyan.overlay.admin;
 
 import dev.banyan.overlay.admin.console.ConsoleFiles;
 import dev.banyan.overlay.admin.console.ConsoleSessions;
+import dev.banyan.overlay.admin.console.ConsoleSessions.Proof;
 import dev.banyan.overlay.admin.console.ConsoleSessions.Scope;
 import dev.banyan.overlay.admin.console.OwnPage;
 import java.util.Map;
@@ -11,18 +12,20 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
-import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
 import org.apache.pekko.http.javadsl.model.headers.SameSite;
 import org.apache.pekko.http.javadsl.model.headers.SetCookie;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The console over HTTP: its page, the codes that open it, and the cookie that then stands for a token. */
+/** The console over HTTP: its page, the codes that open it, and the cookie and key that then stand for a token. */
 final class ConsoleRoutes extends AllDirectives {
     private static final String READ_ONLY = "readOnly";
 
     private final ConsoleFiles files = new ConsoleFiles();
     private final ConsoleSessions sessions;
+
+    /** What the page is told of a new session. */
+    record Begun(boolean readOnly, String key) {}
 
     ConsoleRoutes(ConsoleSessions sessions) {
         this.sessions = sessions;
@@ -60,13 +63,14 @@ final class ConsoleRoutes extends AllDirectives {
                             + ConsoleSessions.CODE_LIFETIME.toMinutes()
                             + " minutes; 'banyan console' prints a new one"));
         }
-        HttpCookie cookie = HttpCookie.create(
-                        sessions.cookieName(), opened.get().secret())
+        Proof proof = opened.get().proof();
+        HttpCookie cookie = HttpCookie.create(sessions.cookieName(), proof.cookie())
                 .withPath("/")
                 .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
                 .withHttpOnly(true)
                 .withSameSite(SameSite.Strict);
-        return complete(about(opened.get().scope()).addHeader(SetCookie.create(cookie)));
+        Begun begun = new Begun(opened.get().scope() == Scope.READING, proof.key());
+        return complete(Answers.json(StatusCodes.OK, begun).addHeader(SetCookie.create(cookie)));
     }
 
     /** Tells the page whether there is a session, and for what. */
@@ -77,26 +81,27 @@ final class ConsoleRoutes extends AllDirectives {
     /** Ends the session of the request. */
     Route end() {
         return authorized(
-                scope -> cookie(sessions.cookieName(), pair -> {
-                    sessions.end(pair.value());
+                scope -> proof(shown -> {
+                    shown.ifPresent(sessions::end);
                     return complete(Answers.json(StatusCodes.OK, Map.of()));
                 }),
                 () -> complete(Refusals.unknown()));
     }
 
     /**
-     * For requests of the console's own page that have the cookie of a session.
+     * For requests of the console's own page that have cookie and key of a session.
      *
      * @param known gets what the session may do
      */
     Route authorized(Function<Scope, Route> known, Supplier<Route> unknown) {
+        return proof(shown -> shown.flatMap(sessions::scope).map(known).orElseGet(unknown));
+    }
+
+    private Route proof(Function<Optional<Proof>, Route> inner) {
         return extractRequest(request -> optionalCookie(
                 sessions.cookieName(),
-                pair -> pair.map(HttpCookiePair::value)
-                        .filter(secret -> OwnPage.made(request))
-                        .flatMap(sessions::scope)
-                        .map(known)
-                        .orElseGet(unknown)));
+                cookie -> inner.apply(cookie.flatMap(
+                        pair -> OwnPage.key(request).map(key -> new Proof(pair.value(), key))))));
     }
 
     private static HttpResponse about(Scope scope) {

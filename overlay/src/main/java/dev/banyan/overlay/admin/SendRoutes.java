@@ -1,6 +1,7 @@
 package dev.banyan.overlay.admin;
 
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.admin.console.OwnPage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,9 @@ final class SendRoutes extends AllDirectives {
                 .recover(OpenStreams.failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Answers.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
-        return streams.ifRoom(() -> handleWebSocketMessages(flow));
+        return streams.ifRoom(() -> extractOfferedWsProtocols(offered -> offered.contains(OwnPage.PROTOCOL)
+                ? handleWebSocketMessagesForProtocol(flow, OwnPage.PROTOCOL)
+                : handleWebSocketMessages(flow)));
     }
 
     private static ByteString checked(ByteString part) {

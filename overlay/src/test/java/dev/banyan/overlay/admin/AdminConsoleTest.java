@@ -1,12 +1,17 @@
 package dev.banyan.overlay.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,17 +60,21 @@ class AdminConsoleTest {
         return node.send(node.request("/console/session").POST(BodyPublishers.ofString("{\"code\":\"" + code + "\"}")));
     }
 
-    /** A cookie as the browser sends it back. */
-    private static String cookie(String code) throws IOException, InterruptedException {
+    /** @param cookie as the browser sends it back */
+    private record Session(String cookie, String key) {}
+
+    private static Session session(String code) throws IOException, InterruptedException {
         HttpResponse<String> opened = open(code);
         assertThat(opened.statusCode()).as(opened.body()).isEqualTo(200);
         String set = opened.headers().firstValue("set-cookie").orElseThrow();
         assertThat(set).contains("; HttpOnly", "; SameSite=Strict", "; Path=/", "; Max-Age=43200");
-        return set.substring(0, set.indexOf(';'));
+        return new Session(
+                set.substring(0, set.indexOf(';')),
+                AdminNode.json(opened.body()).get("key").textValue());
     }
 
-    private static HttpRequest.Builder ofPage(String path, String cookie) {
-        return node.request(path).header("Cookie", cookie).header("Banyan-Console", "1");
+    private static HttpRequest.Builder ofPage(String path, Session session) {
+        return node.request(path).header("Cookie", session.cookie()).header("Banyan-Console", session.key());
     }
 
     private static int status(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -74,11 +83,11 @@ class AdminConsoleTest {
 
     @Test
     void aCodeOpensASessionThatDoesWhatTheTokenDoes() throws Exception {
-        String cookie = cookie(newCode("{}"));
+        Session session = session(newCode("{}"));
 
-        HttpResponse<String> tree = node.send(ofPage("/v1/tree", cookie));
+        HttpResponse<String> tree = node.send(ofPage("/v1/tree", session));
         assertThat(tree.body()).isEqualTo(node.get("/v1/tree").body());
-        assertThat(status(ofPage("/v1/limits", cookie).POST(BodyPublishers.ofString("{\"up\":\"1mbit\"}"))))
+        assertThat(status(ofPage("/v1/limits", session).POST(BodyPublishers.ofString("{\"up\":\"1mbit\"}"))))
                 .isEqualTo(200);
         assertThat(node.backend.calls).contains("limits");
     }
@@ -89,7 +98,7 @@ class AdminConsoleTest {
         assertThat(open(code.replace(code.charAt(0), code.charAt(0) == '0' ? '1' : '0'))
                         .statusCode())
                 .isEqualTo(401);
-        cookie(code);
+        session(code);
 
         HttpResponse<String> again = open(code);
 
@@ -104,12 +113,12 @@ class AdminConsoleTest {
                 .header("Authorization", "Bearer " + READ_TOKEN)
                 .POST(BodyPublishers.ofString("{}")));
         for (String code : new String[] {code(AdminNode.json(made.body())), newCode("{\"readOnly\":true}")}) {
-            String cookie = cookie(code);
-            assertThat(node.send(ofPage("/console/session", cookie)).body()).isEqualTo("{\"readOnly\":true}");
-            assertThat(status(ofPage("/v1/status", cookie))).isEqualTo(200);
-            assertThat(status(ofPage("/v1/leave", cookie).POST(BodyPublishers.noBody())))
+            Session session = session(code);
+            assertThat(node.send(ofPage("/console/session", session)).body()).isEqualTo("{\"readOnly\":true}");
+            assertThat(status(ofPage("/v1/status", session))).isEqualTo(200);
+            assertThat(status(ofPage("/v1/leave", session).POST(BodyPublishers.noBody())))
                     .isEqualTo(403);
-            assertThat(status(ofPage("/v1/console", cookie).POST(BodyPublishers.noBody())))
+            assertThat(status(ofPage("/v1/console", session).POST(BodyPublishers.noBody())))
                     .as("a session makes no sessions")
                     .isEqualTo(403);
         }
@@ -118,11 +127,14 @@ class AdminConsoleTest {
 
     @Test
     void theCookieAloneIsNotEnough() throws Exception {
-        String cookie = cookie(newCode("{}"));
+        Session session = session(newCode("{}"));
 
         // As an image or a form of another page on this machine would ask: all ports of a host are one site.
-        assertThat(status(node.request("/v1/status").header("Cookie", cookie))).isEqualTo(401);
-        assertThat(status(node.request("/v1/leave").header("Cookie", cookie).POST(BodyPublishers.noBody())))
+        assertThat(status(node.request("/v1/status").header("Cookie", session.cookie())))
+                .isEqualTo(401);
+        assertThat(status(node.request("/v1/leave")
+                        .header("Cookie", session.cookie())
+                        .POST(BodyPublishers.noBody())))
                 .isEqualTo(401);
         assertThat(node.backend.calls).isEmpty();
     }
@@ -130,41 +142,69 @@ class AdminConsoleTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:1", "http://localhost", "https://evil.example", "null"})
     void anotherSitesPageGetsNothing(String origin) throws Exception {
-        String cookie = cookie(newCode("{}"));
+        Session session = session(newCode("{}"));
 
-        assertThat(status(ofPage("/v1/leave", cookie).header("Origin", origin).POST(BodyPublishers.noBody())))
+        assertThat(status(ofPage("/v1/leave", session).header("Origin", origin).POST(BodyPublishers.noBody())))
+                .isEqualTo(401);
+        assertThat(node.backend.calls).isEmpty();
+    }
+
+    /** The browser sends the cookie to every server on this machine, and a server can write any header. */
+    @Test
+    void aServerOnAnotherPortGetsNothingWithTheCookieThatItWasSent() throws Exception {
+        Session session = session(newCode("{}"));
+        String own = "http://127.0.0.1:" + node.server.address().getPort();
+
+        for (String key : List.of("1", session(newCode("{\"readOnly\":true}")).key())) {
+            assertThat(status(ofPage("/v1/leave", new Session(session.cookie(), key))
+                            .header("Origin", own)
+                            .POST(BodyPublishers.noBody())))
+                    .isEqualTo(401);
+        }
+        assertThat(status(node.request("/v1/status")
+                        .header("Cookie", session.cookie())
+                        .header("Origin", own)))
                 .isEqualTo(401);
         assertThat(node.backend.calls).isEmpty();
     }
 
     @Test
-    void theOwnPagesOriginWillDoWhereNoHeaderCanBe() throws Exception {
-        String cookie = cookie(newCode("{}"));
+    void aWebSocketShowsTheKeyAsASubprotocol() throws Exception {
+        Session session = session(newCode("{}"));
         String host = "127.0.0.1:" + node.server.address().getPort();
 
-        assertThat(status(node.request("/v1/leave")
-                        .header("Cookie", cookie)
-                        .header("Origin", "http://" + host)
-                        .POST(BodyPublishers.noBody())))
-                .isEqualTo(202);
+        WebSocket socket = HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .header("Cookie", session.cookie())
+                .header("Origin", "http://" + host)
+                .subprotocols("banyan-console", session.key())
+                .buildAsync(URI.create("ws://" + host + "/v1/send?name=f"), new WebSocket.Listener() {})
+                .join();
+
+        assertThat(socket.getSubprotocol()).isEqualTo("banyan-console");
+        socket.sendText("{\"end\":true}", true).join();
+        await().until(() -> node.backend.calls.contains("send  as f at 0"));
+        socket.abort();
     }
 
     @Test
     void aSessionThatWasEndedAndOneOfAnotherNodeGetNothing() throws Exception {
-        String cookie = cookie(newCode("{}"));
-        assertThat(status(ofPage("/console/session/end", cookie).POST(BodyPublishers.noBody())))
+        Session session = session(newCode("{}"));
+        assertThat(status(ofPage("/console/session/end", session).POST(BodyPublishers.noBody())))
                 .isEqualTo(200);
-        assertThat(status(ofPage("/v1/status", cookie))).isEqualTo(401);
-        assertThat(status(ofPage("/v1/status", "banyan-00000000=" + "0".repeat(64))))
+        assertThat(status(ofPage("/v1/status", session))).isEqualTo(401);
+        assertThat(status(ofPage("/v1/status", new Session("banyan-00000000=" + "0".repeat(64), session.key()))))
                 .isEqualTo(401);
     }
 
     /** A browser sends what every server of this machine has ever set. */
     @Test
     void oddCookiesOfOthersDoNotMatter() throws Exception {
-        String cookie = cookie(newCode("{}"));
+        Session session = session(newCode("{}"));
 
-        assertThat(status(ofPage("/v1/status", "theme={\"a b\":[1]}; " + cookie + "; é=ü")))
+        assertThat(status(ofPage(
+                        "/v1/status",
+                        new Session("theme={\"a b\":[1]}; " + session.cookie() + "; é=ü", session.key()))))
                 .isEqualTo(200);
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Codes that open the console once, and the sessions that they open. Both are 256 random bits in hexadecimal digits, of which only digests are
+ * Codes that open the console once, and the sessions that they open. Their secrets are 256 random bits in hexadecimal digits, of which only digests are
  * kept. They last as long as the node runs, at most. Any thread.
  */
 public final class ConsoleSessions {
@@ -45,8 +45,15 @@ public final class ConsoleSessions {
 
     private record Grant(Scope scope, long endsNanos) {}
 
-    /** A session that has just begun. @param secret what its cookie holds */
-    public record Opened(String secret, Scope scope) {}
+    /** What a request of a session shows: its cookie, and the key of {@link OwnPage}. One of them alone opens nothing. */
+    public record Proof(String cookie, String key) {
+        private String secret() {
+            return cookie + " " + key;
+        }
+    }
+
+    /** A session that has just begun. */
+    public record Opened(Proof proof, Scope scope) {}
 
     public ConsoleSessions() {
         this(System::nanoTime);
@@ -66,34 +73,38 @@ public final class ConsoleSessions {
 
     /** A code that opens one session of that scope within {@link #CODE_LIFETIME}. */
     public synchronized String newCode(Scope scope) {
-        return grant(codes, CODES_MAX, scope, CODE_LIFETIME);
+        String code = secret();
+        grant(codes, CODES_MAX, code, scope, CODE_LIFETIME);
+        return code;
     }
 
     /** Begins a session. Empty if there is no such code, or it was used already, or is too old. */
     public synchronized Optional<Opened> open(String code) {
         Optional<Scope> scope = scope(codes, code);
         codes.remove(digest(code));
-        return scope.map(granted -> new Opened(grant(sessions, SESSIONS_MAX, granted, SESSION_LIFETIME), granted));
+        return scope.map(granted -> {
+            Proof proof = new Proof(secret(), secret());
+            grant(sessions, SESSIONS_MAX, proof.secret(), granted, SESSION_LIFETIME);
+            return new Opened(proof, granted);
+        });
     }
 
-    /** What a session may do; empty if there is none with that secret, or it is over. */
-    public synchronized Optional<Scope> scope(String secret) {
-        return scope(sessions, secret);
+    /** What a session may do; empty if there is none with that proof, or it is over. */
+    public synchronized Optional<Scope> scope(Proof proof) {
+        return scope(sessions, proof.secret());
     }
 
     /** Ends a session, if there is one. */
-    public synchronized void end(String secret) {
-        sessions.remove(digest(secret));
+    public synchronized void end(Proof proof) {
+        sessions.remove(digest(proof.secret()));
     }
 
-    private String grant(Map<String, Grant> grants, int most, Scope scope, Duration lifetime) {
+    private void grant(Map<String, Grant> grants, int most, String secret, Scope scope, Duration lifetime) {
         grants.values().removeIf(grant -> grant.endsNanos() - nanoClock.getAsLong() <= 0);
         if (grants.size() >= most) {
             grants.remove(grants.keySet().iterator().next());
         }
-        String secret = secret();
         grants.put(digest(secret), new Grant(scope, nanoClock.getAsLong() + lifetime.toNanos()));
-        return secret;
     }
 
     private Optional<Scope> scope(Map<String, Grant> grants, String secret) {

@@ -4,7 +4,7 @@ import { Traffic } from "./chart.js";
 import { h, list, say } from "./dom.js";
 import * as format from "./format.js";
 import { Group } from "./group.js";
-import { ask, order, Refused, repeat } from "./node.js";
+import { ask, order, Refused, repeat, signIn } from "./node.js";
 import { PlaceView } from "./place.js";
 import { JournalView, LimitsView, StateView, TopicsView } from "./reports.js";
 import { Sender } from "./send.js";
@@ -29,7 +29,7 @@ history.replaceState(null, "", location.pathname);
 async function begin() {
     if (code) {
         try {
-            return await order("/console/session", { code });
+            return await signIn(code);
         } catch (error) {
             return ask("/console/session").catch(() => Promise.reject(error));
         }

@@ -1,6 +1,10 @@
-// Asks the node. Every request has the header by which the node knows its own page.
+// Asks the node. Every request has the key by which the node knows its own page.
 
-const HEADERS = { "Banyan-Console": "1" };
+const KEY = "banyan-console";
+
+/** Unlike the cookie, it stays with the node's port. */
+const key = () => localStorage.getItem(KEY) ?? "none";
+const headers = () => ({ "Banyan-Console": key() });
 
 /** The node refuses; the message is its sentence. */
 export class Refused extends Error {
@@ -18,15 +22,28 @@ async function answer(path, options) {
 }
 
 export function ask(path) {
-    return answer(path, { headers: HEADERS });
+    return answer(path, { headers: headers() });
 }
 
 export function order(path, body = {}) {
     return answer(path, {
         method: "POST",
-        headers: { ...HEADERS, "Content-Type": "application/json" },
+        headers: { ...headers(), "Content-Type": "application/json" },
         body: JSON.stringify(body),
     });
+}
+
+/** Begins a session with the code of "banyan console". */
+export async function signIn(code) {
+    const session = await order("/console/session", { code });
+    localStorage.setItem(KEY, session.key);
+    return session;
+}
+
+export function connect(path) {
+    const url = new URL(path, location.href);
+    url.protocol = url.protocol.replace("http", "ws");
+    return new WebSocket(url, ["banyan-console", key()]);
 }
 
 /**

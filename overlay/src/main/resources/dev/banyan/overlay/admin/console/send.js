@@ -2,6 +2,7 @@
 
 import { h, say } from "./dom.js";
 import * as format from "./format.js";
+import { connect } from "./node.js";
 
 const PART_BYTES = 1 << 18;
 const WAITING_BYTES_MAX = 4 << 20;
@@ -9,9 +10,7 @@ const LOOK_MILLIS = 15;
 
 /** @param progress gets the bytes that have left @return the node's report when all of it is there */
 export async function send(file, progress) {
-    const url = new URL(`/v1/send?name=${encodeURIComponent(file.name)}`, location.href);
-    url.protocol = url.protocol.replace("http", "ws");
-    const socket = new WebSocket(url);
+    const socket = connect(`/v1/send?name=${encodeURIComponent(file.name)}`);
     let open = true;
     const answer = new Promise((resolve, reject) => {
         socket.onmessage = ({ data }) => {

@@ -3,6 +3,7 @@ package dev.banyan.overlay.admin.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.admin.console.ConsoleSessions.Opened;
+import dev.banyan.overlay.admin.console.ConsoleSessions.Proof;
 import dev.banyan.overlay.admin.console.ConsoleSessions.Scope;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -21,10 +22,14 @@ class ConsoleSessionsTest {
 
         Opened opened = sessions.open(code).orElseThrow();
 
-        assertThat(sessions.scope(opened.secret())).contains(Scope.READING);
+        assertThat(sessions.scope(opened.proof())).contains(Scope.READING);
         assertThat(sessions.open(code)).as("the second time").isEmpty();
-        assertThat(sessions.scope(code)).as("a code is no cookie").isEmpty();
-        assertThat(sessions.open(opened.secret())).as("a cookie is no code").isEmpty();
+        assertThat(sessions.scope(new Proof(code, code)))
+                .as("a code is no cookie")
+                .isEmpty();
+        assertThat(sessions.open(opened.proof().cookie()))
+                .as("a cookie is no code")
+                .isEmpty();
     }
 
     @Test
@@ -37,12 +42,12 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionEndsAfterItsTimeHoweverMuchItIsUsed() {
-        String secret = open(Scope.ALL).secret();
+        Proof proof = open(Scope.ALL).proof();
         nanos.addAndGet(ConsoleSessions.SESSION_LIFETIME.toNanos() - 1);
-        assertThat(sessions.scope(secret)).contains(Scope.ALL);
+        assertThat(sessions.scope(proof)).contains(Scope.ALL);
         nanos.incrementAndGet();
 
-        assertThat(sessions.scope(secret)).isEmpty();
+        assertThat(sessions.scope(proof)).isEmpty();
     }
 
     @Test
@@ -53,8 +58,8 @@ class ConsoleSessionsTest {
         }
         assertThat(sessions.open(firstCode)).isEmpty();
 
-        String first = open(Scope.ALL).secret();
-        String second = open(Scope.ALL).secret();
+        Proof first = open(Scope.ALL).proof();
+        Proof second = open(Scope.ALL).proof();
         for (int i = 1; i < ConsoleSessions.SESSIONS_MAX; i++) {
             open(Scope.ALL);
         }
@@ -64,9 +69,9 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionThatWasEndedIsOver() {
-        String secret = open(Scope.ALL).secret();
-        sessions.end(secret);
+        Proof proof = open(Scope.ALL).proof();
+        sessions.end(proof);
 
-        assertThat(sessions.scope(secret)).isEmpty();
+        assertThat(sessions.scope(proof)).isEmpty();
     }
 }
