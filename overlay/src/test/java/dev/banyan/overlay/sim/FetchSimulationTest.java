@@ -18,6 +18,9 @@ class FetchSimulationTest {
     private static final int CHUNK = 64 * 1024;
     private static final long UPLINK = 100_000_000;
     private static final String KEY = "sha256:content";
+    /** As {@code banyan.bulk.keep} has it. */
+    private static final Duration KEEP = Duration.ofMinutes(10);
+
     private static final long BYTES = 30L * CHUNK + 17;
 
     static LongStream seeds() {
@@ -25,8 +28,23 @@ class FetchSimulationTest {
     }
 
     private static SimGroup grown(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
+        return grown(seed, KEEP);
+    }
+
+    private static SimGroup grown(long seed, Duration keep) {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 1 + (int) (seed % 4), keep), MEMBERS, UPLINK);
         group.origin().serve(BYTES, CHUNK, 1_000_000);
+        return group;
+    }
+
+    /** A group in which one member has the content in its store, and nobody offers it any more. */
+    private static SimGroup keptBy(int keeper, long seed) {
+        // Ten idle minutes take ten times as long to simulate as the rest.
+        Duration keep = seed % 10 == 1 ? KEEP : Duration.ofSeconds(10);
+        SimGroup group = grown(seed, keep);
+        group.want(keeper, KEY);
+        getIt(group, List.of(keeper), Duration.ofSeconds(10));
+        group.simulation().runFor(keep.plusMinutes(1));
         return group;
     }
 
@@ -96,13 +114,9 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whatIsPreloadedReachesAllThoughAnotherMemberStillKeepsIt(long seed) {
-        SimGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         int keeper = random.nextInt(MEMBERS);
-        group.want(keeper, KEY);
-        getIt(group, List.of(keeper), Duration.ofSeconds(10));
-        // By then nobody offers it any more.
-        group.simulation().runFor(Duration.ofMinutes(11));
+        SimGroup group = keptBy(keeper, seed);
         group.preload((keeper + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS, KEY);
         getIt(group, all(), Duration.ofSeconds(20));
     }
@@ -185,13 +199,9 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whatAMemberStillKeepsComesFromThereLongAfter(long seed) {
-        SimGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         int first = random.nextInt(MEMBERS);
-        group.want(first, KEY);
-        getIt(group, List.of(first), Duration.ofSeconds(10));
-        // By then nobody offers it any more.
-        group.simulation().runFor(Duration.ofMinutes(11));
+        SimGroup group = keptBy(first, seed);
         int second = (first + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS;
         group.origin().serve(BYTES, CHUNK, 200_000);
         group.want(second, KEY);

@@ -181,10 +181,19 @@ final class SimGroups {
     }
 
     static SimGroup withNice(long seed, int fanOut) {
-        SimGroupSettings settings = settings(fanOut);
+        return withNice(seed, settings(fanOut), CALLER.getCallerClass());
+    }
+
+    /** As {@link #withNice}, where finished transfers are offered for so long. */
+    static SimGroup keeping(long seed, int fanOut, Duration keep) {
+        Config config = CONFIG.withValue("banyan.bulk.keep", ConfigValueFactory.fromAnyRef(keep.toMillis() + "ms"));
+        return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());
+    }
+
+    private static SimGroup withNice(long seed, SimGroupSettings settings, Class<?> test) {
         SimGroup group = new SimGroup(
                 seed, settings, plane(seed), SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().rerunBy(command(test, seed));
         return group;
     }
 

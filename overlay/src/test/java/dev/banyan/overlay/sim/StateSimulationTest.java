@@ -93,20 +93,19 @@ class StateSimulationTest {
             return truth;
         }
 
-        /** Who knows something else; without the values of those that have gone, if these may still be known. */
-        List<String> differences(boolean mayKnowGone) {
+        /** A member that knows something else; without the values of those that have gone, if these may still be known. */
+        Optional<String> firstDifference(boolean mayKnowGone) {
             Map<String, String> truth = truth();
-            List<String> differences = new ArrayList<>();
             for (SimNode node : group.alive()) {
                 Map<String, String> own = new TreeMap<>(known.getOrDefault(node.id(), Map.of()));
                 if (mayKnowGone) {
                     own.values().removeIf(value -> value.endsWith(" (gone)"));
                 }
                 if (!own.equals(truth)) {
-                    differences.add(difference(node.id(), own, truth));
+                    return Optional.of(difference(node.id(), own, truth));
                 }
             }
-            return differences;
+            return Optional.empty();
         }
 
         private static String difference(NodeId node, Map<String, String> own, Map<String, String> truth) {
@@ -121,10 +120,10 @@ class StateSimulationTest {
     private static void agree(Book book, Simulation simulation, Duration within, boolean mayKnowGone) {
         long limitNanos = simulation.nowNanos() + within.toNanos();
         // A comparison of all members costs as much as a thousand events.
-        while (!book.differences(mayKnowGone).isEmpty() && simulation.nowNanos() < limitNanos) {
+        while (book.firstDifference(mayKnowGone).isPresent() && simulation.nowNanos() < limitNanos) {
             simulation.runUntil(Math.min(limitNanos, simulation.nowNanos() + TimeUnit.MILLISECONDS.toNanos(50)));
         }
-        assertThat(book.differences(mayKnowGone))
+        assertThat(book.firstDifference(mayKnowGone))
                 .as("%s at %d ms", SimGroups.rerun(simulation), simulation.nowNanos() / 1_000_000)
                 .isEmpty();
     }
