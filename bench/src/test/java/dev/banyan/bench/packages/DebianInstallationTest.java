@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator of Debian meets: installation with all that it needs, a node after one line of settings, upgrade, removal, return and purge. */
+/** An operator of Debian installs the package and starts a node after one line of settings. Then come upgrade, removal, return and purge. */
 @Tag("packages")
 @Tag("long")
 @EnabledIf(value = "dev.banyan.bench.packages.CleanSystem#isPossible", disabledReason = "needs root and debootstrap")

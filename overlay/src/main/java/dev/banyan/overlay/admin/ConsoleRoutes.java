@@ -24,7 +24,7 @@ final class ConsoleRoutes extends AllDirectives {
     private final ConsoleFiles files = new ConsoleFiles();
     private final ConsoleSessions sessions;
 
-    /** What the page is told of a new session. */
+    /** The node answers the page with this when a session begins. */
     record Begun(boolean readOnly, String key) {}
 
     ConsoleRoutes(ConsoleSessions sessions) {

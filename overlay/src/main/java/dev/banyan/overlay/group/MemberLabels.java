@@ -24,7 +24,7 @@ final class MemberLabels {
     private static final int BYTES_MAX = 1000;
 
     private final StateTable<String> table;
-    /** What was written here last, each as {@code role=web}. */
+    /** The labels that this member wrote last, each as {@code role=web}. */
     private volatile Set<String> own = Set.of();
 
     MemberLabels(Tables tables) {

@@ -45,7 +45,7 @@ public final class ConsoleSessions {
 
     private record Grant(Scope scope, long endsNanos) {}
 
-    /** What a request of a session shows: its cookie, and the key of {@link OwnPage}. One of them alone opens nothing. */
+    /** A request of a session shows its cookie and the key of {@link OwnPage}. One of them alone opens nothing. */
     public record Proof(String cookie, String key) {
         private String secret() {
             return cookie + " " + key;
@@ -89,7 +89,7 @@ public final class ConsoleSessions {
         });
     }
 
-    /** What a session may do; empty if there is none with that proof, or it is over. */
+    /** The scope of a session; empty if there is none with that proof, or it is over. */
     public synchronized Optional<Scope> scope(Proof proof) {
         return scope(sessions, proof.secret());
     }
