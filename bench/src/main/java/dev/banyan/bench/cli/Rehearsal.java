@@ -1,5 +1,7 @@
 package dev.banyan.bench.cli;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import dev.banyan.bench.live.fanout.PeerRehearsal;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Group;
@@ -14,6 +16,8 @@ import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.StandaloneNode;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +37,7 @@ import java.util.stream.Stream;
  */
 final class Rehearsal {
     private static final long STEP_SECONDS = 30;
-    private static final List<String> COMMANDS = List.of("status", "tree", "transfers", "limits", "journal");
+    private static final List<String> COMMANDS = List.of("status", "members", "tree", "transfers", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
     private Rehearsal() {}
@@ -87,16 +91,54 @@ final class Rehearsal {
             await(group.topic("news", TopicCodec.text())
                     .publisher(PublisherOptions.defaults().withAck(Ack.ALL))
                     .publish("hello"));
-            Console nobody = new Console(
-                    OutputStream.nullOutputStream(),
-                    OutputStream.nullOutputStream(),
-                    new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
             for (String command : COMMANDS) {
-                Main.run(nobody, command, "--node", config.toString());
-                Main.run(nobody, command, "--json", "--node", config.toString());
+                command(config, command);
+                command(config, command, "--json");
             }
+            Path directory = Files.createDirectory(home.resolve("directory"));
+            Files.copy(file, directory.resolve("file"));
+            await(group.send(directory).completion());
+            command(config, "send", file.toString(), "--wait", "none");
+            get(config, home.resolve("fetched"));
             node.close();
         }
+    }
+
+    private static void get(Path config, Path output) throws IOException {
+        HttpServer origin = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        origin.createContext("/", Rehearsal::serve);
+        origin.start();
+        try {
+            String url = "http://127.0.0.1:" + origin.getAddress().getPort() + "/file";
+            command(config, "get", url, "-o", output.toString(), "--timeout", STEP_SECONDS + "s");
+        } finally {
+            origin.stop(0);
+        }
+    }
+
+    private static void serve(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.getResponseHeaders().set("Content-Length", Integer.toString(FILE_BYTES));
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, -1);
+            } else {
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, FILE_BYTES);
+                exchange.getResponseBody().write(new byte[FILE_BYTES]);
+            }
+        }
+    }
+
+    /** Its result does not matter: where it fails, fewer classes are in the archive. */
+    private static void command(Path config, String... words) {
+        Console nobody = new Console(
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream(),
+                new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+        Main.run(
+                nobody,
+                Stream.concat(Stream.of(words), Stream.of("--node", config.toString()))
+                        .toArray(String[]::new));
     }
 
     private static <T> T await(CompletionStage<T> stage) {

@@ -23,6 +23,7 @@ final class Checkout implements AutoCloseable {
     private static final List<String> TOOLS = List.of(
             "basename",
             "cat",
+            "cksum",
             "cut",
             "dirname",
             "find",
