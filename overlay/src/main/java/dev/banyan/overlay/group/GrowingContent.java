@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Content of this node's store, which may still come in, as its clients read it. */
 final class GrowingContent implements FetchedContent {
-    private static final int PART_BYTES_MAX = 128 * 1024;
+    /**
+     * A part costs a stream about the same whatever its size, so a client that lags catches up in large ones. With twice as much a node's heap
+     * grew by 45 MB.
+     */
+    private static final int PART_BYTES_MAX = 512 * 1024;
     /** A copy that closes has its successor, or its name, that soon. */
     private static final Duration AGAIN_AFTER = Duration.ofMillis(20);
     /** When it has neither for so long, the content is lost. */
@@ -129,7 +133,7 @@ final class GrowingContent implements FetchedContent {
     }
 
     private CompletionStage<Optional<ByteString>> part(Reader reader) {
-        byte[] part = new byte[PART_BYTES_MAX];
+        byte[] part = new byte[reader.available()];
         int length = reader.read(part, 0, part.length);
         if (length > 0) {
             return CompletableFuture.completedFuture(Optional.of(ByteString.fromArrayUnsafe(part, 0, length)));
@@ -221,11 +225,15 @@ final class GrowingContent implements FetchedContent {
             return growth.more(position);
         }
 
+        /** How many bytes the next read gives at most, as far as they have come by now. */
+        int available() {
+            return (int) Math.min(PART_BYTES_MAX, growth.beyond(position));
+        }
+
         /** @return 0 if it has to be tried again */
         int read(byte[] into, int offset, int most) {
-            int length = (int) Math.min(Math.min(most, PART_BYTES_MAX), growth.beyond(position));
-            ByteBuf part =
-                    Unpooled.wrappedBuffer(into, offset, Math.max(0, length)).clear();
+            int length = Math.min(most, available());
+            ByteBuf part = Unpooled.wrappedBuffer(into, offset, length).clear();
             boolean hasRead = length > 0
                     && (growth.read(position, length, part) || growth.isWhole() && readWhole(length, into, offset));
             if (!hasRead) {
