@@ -191,7 +191,7 @@ final class AdminClient {
             order.put("dryRun", true);
         }
         try {
-            PlainHttp.Answer answer = http.ask(uri("/v1/send", null), token(), OrderJson.line(order));
+            PlainHttp.Answer answer = http.ask(uri("/v1/send", null), token(), Json.line(order));
             String json = answer.body().stripLeading();
             // What is found out late is told as an answer.
             if (json.startsWith("{\"error\":")) {
@@ -238,7 +238,7 @@ final class AdminClient {
             order.put("onlyFromGroup", true);
         }
         order.put("position", position);
-        PlainHttp.Stream answer = http.open(uri("/v1/fetch", null), token(), OrderJson.line(order), Duration.ZERO);
+        PlainHttp.Stream answer = http.open(uri("/v1/fetch", null), token(), Json.line(order), Duration.ZERO);
         if (answer.status() / 100 != 2) {
             String body = new String(answer.body().readAllBytes(), StandardCharsets.UTF_8);
             switch (answer.status()) {
@@ -287,7 +287,7 @@ final class AdminClient {
             order.put("to", to);
         }
         try {
-            PlainHttp.Stream answer = http.open(uri("/v1/preload", null), token(), OrderJson.line(order), ANSWER_TIME);
+            PlainHttp.Stream answer = http.open(uri("/v1/preload", null), token(), Json.line(order), ANSWER_TIME);
             try (InputStream body = answer.body()) {
                 int first = body.read();
                 if (first == '\n') {
