@@ -21,11 +21,11 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -67,7 +67,7 @@ public final class ContentStore {
     private final Path directory;
     private final long bytesMax;
     /** Lengths of content that comes in, by the name that it will have. */
-    private final Map<String, Long> coming = new HashMap<>();
+    private final Map<String, Long> coming = new ConcurrentHashMap<>();
 
     /** @param bytesMax most that all files take */
     public ContentStore(Path directory, long bytesMax) {
@@ -148,15 +148,17 @@ public final class ContentStore {
             return Optional.of("the directory " + directory + " cannot be created: " + e);
         }
         String name = nameOf(path(key));
+        // Content that is released while the directory is read counts with its whole length.
+        Map<String, Long> reserved = Map.copyOf(coming);
         List<Entry> entries = entries().stream()
                 .filter(entry -> !nameOf(entry.path()).equals(name))
                 .toList();
-        long taken = taken(entries, name);
+        long taken = taken(entries, reserved, name);
         for (Entry entry : entries) {
             if (taken + bytes <= bytesMax) {
                 break;
             }
-            boolean isComing = coming.containsKey(nameOf(entry.path()));
+            boolean isComing = reserved.containsKey(nameOf(entry.path()));
             if (!isComing && !isBusy.test(entry.path()) && remove(entry.path())) {
                 taken -= entry.bytes();
                 removed.accept(entry.path());
@@ -221,20 +223,20 @@ public final class ContentStore {
     }
 
     /** What other content takes, or will when it is whole. */
-    private long taken(List<Entry> entries, String except) {
+    private static long taken(List<Entry> entries, Map<String, Long> reserved, String except) {
         long whole = entries.stream()
-                .filter(entry -> !coming.containsKey(nameOf(entry.path())))
+                .filter(entry -> !reserved.containsKey(nameOf(entry.path())))
                 .mapToLong(Entry::bytes)
                 .sum();
         return whole
-                + coming.entrySet().stream()
+                + reserved.entrySet().stream()
                         .filter(content -> !content.getKey().equals(except))
                         .mapToLong(Map.Entry::getValue)
                         .sum();
     }
 
-    /** No more of that content comes: it takes what is there. */
-    public synchronized void release(String key) {
+    /** No more of that content comes: it takes what is there. Never waits, so an event loop may call it. */
+    public void release(String key) {
         coming.remove(nameOf(path(key)));
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.origin;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,17 @@ class ContentStoreTest {
         assertThat(has("key 1")).isTrue();
         assertThat(has("key 3")).isTrue();
         assertThat(removed).containsExactly(store.path("key 2"));
+    }
+
+    @Test
+    void releasesRoomWhileAnotherThreadWaitsForTheDisk() {
+        store.makeRoom(
+                "other",
+                20,
+                path -> false,
+                path -> assertThat(CompletableFuture.runAsync(() -> store.release("new")))
+                        .succeedsWithin(SOON));
+        assertThat(has("key 1")).isFalse();
     }
 
     @Test
