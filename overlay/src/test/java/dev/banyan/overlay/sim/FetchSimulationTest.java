@@ -183,6 +183,62 @@ class FetchSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void membersThatAreCutOffForSecondsDoNotFetchItAgain(long seed) {
+        SimGroup group = grown(seed);
+        SplittableRandom random = new SplittableRandom(seed);
+        group.origin().serve(BYTES, CHUNK, 100_000);
+        int first = 1 + random.nextInt(MEMBERS - 4);
+        List<Integer> few = all().subList(first, first + 1 + random.nextInt(4));
+        List<Integer> most =
+                all().stream().filter(member -> !few.contains(member)).toList();
+        group.simulation().partition(few, most);
+        all().forEach(client -> group.want(client, KEY));
+        group.simulation().runFor(Duration.ofSeconds(7));
+        group.simulation().healAll();
+
+        getIt(group, all(), Duration.ofSeconds(60));
+        assertThat(group.origin().fetchCount())
+                .as(SimGroups.rerun(group.simulation()))
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aFetcherThatIsCutOffForSecondsGoesOn(long seed) {
+        SimGroup group = grown(seed);
+        int fetcher = 1 + new SplittableRandom(seed).nextInt(MEMBERS - 1);
+        group.origin().serve(BYTES, CHUNK, 100_000);
+        group.want(fetcher, KEY);
+        group.simulation().runFor(Duration.ofSeconds(1));
+        all().forEach(client -> group.want(client, KEY));
+        group.simulation().runFor(Duration.ofSeconds(1));
+        group.simulation()
+                .partition(
+                        List.of(fetcher),
+                        all().stream().filter(member -> member != fetcher).toList());
+        group.simulation().runFor(Duration.ofSeconds(7));
+        group.simulation().healAll();
+
+        getIt(group, all(), Duration.ofSeconds(60));
+        assertThat(group.origin().fetchCount())
+                .as(SimGroups.rerun(group.simulation()))
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void eachPartOfAGroupThatStaysApartFetchesItOnce(long seed) {
+        SimGroup group = grown(seed);
+        int few = 1 + new SplittableRandom(seed).nextInt(MEMBERS / 2);
+        group.simulation().partition(all().subList(0, MEMBERS - few), all().subList(MEMBERS - few, MEMBERS));
+        all().forEach(client -> group.want(client, KEY));
+
+        getIt(group, all(), Duration.ofSeconds(30));
+        assertFetched(group, 2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void aThousandMembersThatAskWhenTheRootIsGoneDoNotTurnToTheServerTogether(long seed) {
         SimGroup group = grown(seed);
         group.origin().serve(BYTES, CHUNK, 1_000_000);

@@ -58,6 +58,11 @@ final class Arrivals {
         return awaited;
     }
 
+    /** @param arrived members in the tree of this root */
+    boolean haveHalfCome(Set<NodeId> arrived) {
+        return 2 * group.stream().filter(arrived::contains).count() >= group.size();
+    }
+
     private boolean isAnyMissing(Set<NodeId> arrived) {
         if (missing == null || arrived.contains(missing)) {
             missing = null;

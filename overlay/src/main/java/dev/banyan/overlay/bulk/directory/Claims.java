@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A fetch that is not whole and of which nothing is heard for {@link #STALL} is over: the next one that claims gets the grant, and goes
  * on from what it has. A member that has lost its parent decides for those below it. It waits a little first, and so does a new root:
  * members that fetch say so again meanwhile.
+ *
+ * <p>On busy machines a tree falls apart for seconds, and news of a fetch does not get through. A second fetch would end the first one and add
+ * to the load. So a member waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
  */
 final class Claims {
     /**
@@ -36,6 +39,9 @@ final class Claims {
      * bytes for seconds, and another fetch takes everybody's links away.
      */
     private static final Duration SLOW_GROUP = Duration.ofSeconds(14);
+    /** The longest that a root takes silence for an effect of repairs to its tree. In a large group some part is always being repaired. */
+    private static final Duration REPAIRS_MAX = Duration.ofSeconds(20);
+
     /** How long a fetch is remembered of which nothing is heard. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
     /** Most keys for which claims are passed on, and most fetches that are remembered. */
@@ -69,11 +75,7 @@ final class Claims {
      */
     private record Claim(NodeId member, @Nullable NodeId via, long sinceNanos, long heardNanos) {}
 
-    private record Fetch(NodeId member, long grant, boolean whole, long heardNanos) {
-        boolean isSilent(long nowNanos) {
-            return nowNanos - heardNanos >= STALL.toNanos();
-        }
-    }
+    private record Fetch(NodeId member, long grant, boolean whole, long heardNanos) {}
 
     private final Neighbourhood neighbourhood;
     private final TransferTable transfers;
@@ -82,6 +84,9 @@ final class Claims {
     private final Roster roster;
     private final Consumer<DirectoryEffect> effects;
     private final Keepers keepers;
+    /** How long a member without a parent waits for a way back, if most of the group is not below it. */
+    private final long cutOffNanos;
+
     private final TreeMap<String, Want> wants = new TreeMap<>();
     private final TreeMap<String, Claim> claims = new TreeMap<>();
     private final TreeMap<String, Fetch> fetches = new TreeMap<>();
@@ -90,6 +95,7 @@ final class Claims {
 
     Claims(
             Neighbourhood neighbourhood,
+            DirectorySettings settings,
             TransferTable transfers,
             Lifecycle lifecycle,
             Planning planning,
@@ -102,6 +108,7 @@ final class Claims {
         this.roster = roster;
         this.effects = effects;
         this.keepers = new Keepers(neighbourhood, effects);
+        this.cutOffNanos = settings.lostPatience().toNanos();
     }
 
     // ---- what this node wants
@@ -239,9 +246,24 @@ final class Claims {
         claims.put(claim.key(), new Claim(claim.member(), via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.tellParent(claim);
-        } else if (nowNanos - topSinceNanos >= WITHOUT_PARENT.toNanos()) {
+        } else if (mayDecide(nowNanos - topSinceNanos)) {
             decide(claim, nowNanos - since, nowNanos);
         }
+    }
+
+    /** @param topNanos how long this node has had no parent */
+    private boolean mayDecide(long topNanos) {
+        return topNanos >= WITHOUT_PARENT.toNanos() && (topNanos >= cutOffNanos || roster.hasHalfOfGroup());
+    }
+
+    /** Whether a wait is over that usually takes that long, and longer while the tree is being repaired. */
+    private boolean isOver(long waitedNanos, Duration usual, long nowNanos) {
+        boolean isSettled = nowNanos >= roster.repairedNanos() + STALL.toNanos();
+        return waitedNanos >= (isSettled ? usual : REPAIRS_MAX).toNanos();
+    }
+
+    private boolean isSilent(Fetch fetch, long nowNanos) {
+        return isOver(nowNanos - fetch.heardNanos(), STALL, nowNanos);
     }
 
     /** A member that still waits has claimed again by then. */
@@ -258,8 +280,8 @@ final class Claims {
             tellGranted(key, fetch, nowNanos);
             return;
         }
-        boolean goesOn = fetch != null && !fetch.isSilent(nowNanos) && !roster.isStruck(fetch.member());
-        if (goesOn || isInGroup(key, claim, fetch, nowNanos) && claimedNanos < SLOW_GROUP.toNanos()) {
+        boolean goesOn = fetch != null && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+        if (goesOn || isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos)) {
             return;
         }
         long last = Math.max(claim.stalledGrant(), fetch == null ? 0 : fetch.grant());
@@ -294,7 +316,7 @@ final class Claims {
         if (grantOf(offer) > claim.stalledGrant()) {
             return true;
         }
-        boolean brokeOff = fetch != null && !fetch.whole() && fetch.isSilent(nowNanos);
+        boolean brokeOff = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
         return !brokeOff && !roster.isStruck(offer.header.source());
     }
 

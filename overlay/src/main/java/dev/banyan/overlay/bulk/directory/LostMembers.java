@@ -37,6 +37,10 @@ final class LostMembers {
         untilNanos.remove(member);
     }
 
+    boolean isEmpty() {
+        return untilNanos.isEmpty();
+    }
+
     void clear() {
         untilNanos.clear();
     }

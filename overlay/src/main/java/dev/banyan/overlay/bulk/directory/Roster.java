@@ -31,6 +31,8 @@ final class Roster {
     private @Nullable SortedMap<NodeId, RosterMember> snapshot;
     /** Whether all that the tree knew when this node became its root are among the members. */
     private boolean whole;
+    /** When a member last found another way to this root. */
+    private long repairedNanos = Long.MIN_VALUE;
 
     Roster(Member self, DirectorySettings settings, TransferTable transfers) {
         this.here = new RosterMember(self, Optional.empty());
@@ -86,6 +88,17 @@ final class Roster {
         return all != null && whole && !all.containsKey(member);
     }
 
+    /** Whether this node is a root, and half or more of those that the membership service names are in its tree. */
+    boolean hasHalfOfGroup() {
+        TreeMap<NodeId, RosterMember> all = members;
+        return all != null && arrivals.haveHalfCome(all.keySet());
+    }
+
+    /** When the tree of this root was last being repaired: now while a member has lost its way; {@link Long#MIN_VALUE} if it never was. */
+    long repairedNanos() {
+        return lost.isEmpty() ? repairedNanos : nowNanos;
+    }
+
     /** The tree has told of members; the first time of all that it has. */
     void attached(List<RosterMember> attached) {
         TreeMap<NodeId, RosterMember> known = members;
@@ -107,6 +120,9 @@ final class Roster {
 
     private void take(RosterMember member, TreeMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member.id());
+        if (before != null) {
+            repairedNanos = nowNanos;
+        }
         if (before != null || all.size() < settings.membersMax()) {
             all.put(member.id(), before == null ? member : member.movedFrom(before));
         }

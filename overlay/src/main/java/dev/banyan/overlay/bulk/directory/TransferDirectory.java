@@ -66,7 +66,7 @@ public final class TransferDirectory {
         this.planning = new Planning(neighbourhood, settings, roster, effects::add);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
         this.leaving = new Leaving(transfers, settings, effects::add);
-        this.claims = new Claims(neighbourhood, transfers, lifecycle, planning, roster, effects::add);
+        this.claims = new Claims(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
         this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, claims);
     }
 
