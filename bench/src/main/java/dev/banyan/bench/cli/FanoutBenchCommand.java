@@ -49,7 +49,8 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             names = "--size",
             paramLabel = "BYTES",
             defaultValue = "100",
-            description = "Bytes of a message, 16 to 1048576 (default: ${DEFAULT-VALUE}).")
+            converter = MessageSizeConverter.class,
+            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(

@@ -53,7 +53,8 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
             names = "--size",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "Bytes of a message, 16 to 1048576 (default: ${DEFAULT-VALUE}).")
+            converter = MessageSizeConverter.class,
+            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(

@@ -64,7 +64,8 @@ final class RelayBenchCommand extends BenchmarkCommand<RelayOptions, RelayReport
             names = "--size",
             paramLabel = "BYTES",
             split = ",",
-            description = "Measure messages of these sizes, 16 to 1048576, instead.")
+            converter = MessageSizeConverter.class,
+            description = "Measure messages of these sizes, 16 to 1MiB, instead.")
     private List<Integer> sizes = List.of();
 
     @Option(

@@ -67,7 +67,8 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
             names = "--size",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "Bytes of a message, 16 to 1048576 (default: ${DEFAULT-VALUE}).")
+            converter = MessageSizeConverter.class,
+            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     RepairBenchCommand(Console console) {

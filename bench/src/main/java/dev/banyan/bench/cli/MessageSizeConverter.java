@@ -1,0 +1,26 @@
+package dev.banyan.bench.cli;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** The size of a message in bytes, or as in 1KiB. The benchmark checks its range. */
+final class MessageSizeConverter implements ITypeConverter<Integer> {
+    MessageSizeConverter() {}
+
+    @Override
+    public Integer convert(String text) {
+        try {
+            return Integer.valueOf(text);
+        } catch (NumberFormatException e) {
+            return withUnit(text);
+        }
+    }
+
+    private static int withUnit(String text) {
+        try {
+            return Math.toIntExact(new FileSizeConverter().convert(text));
+        } catch (TypeConversionException | ArithmeticException e) {
+            throw new TypeConversionException("must be in bytes or as in 1KiB, and at most 1MiB, was " + text);
+        }
+    }
+}
