@@ -41,6 +41,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens what the application sends to one group, describes it in a header and hands it to the group. Any thread. */
 final class FileSender {
+    /**
+     * A chunk of a directory is many files to open, and the first byte waits for a page of chunks. Measured with 20,000 files and 8 members:
+     * chunks of 1 MiB take 8 % longer.
+     */
+    private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
+
     /** Names of receivers may take one part in so many of an announcement, which may also hold a small file. */
     private static final int TAKERS_PART = 4;
 
@@ -352,7 +358,9 @@ final class FileSender {
             int preferred = isSentAgain(fileName, rehearsal)
                     ? host.settings().preferredChunkBytesAgain(source.sizeBytes(), stripes)
                     : host.settings().preferredChunkBytes(source.sizeBytes(), stripes);
-            int chunk = TransferHeader.chunkBytesFor(source.sizeBytes(), preferred);
+            int chunk = TransferHeader.chunkBytesFor(
+                    source.sizeBytes(),
+                    release.isPresent() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
                     id,
                     host.self(),
