@@ -105,6 +105,7 @@ class BulkCodecTest {
             ByteBuf payload = BulkCodec.encode(end, WireVersions.OWN.newest(), UnpooledByteBufAllocator.DEFAULT);
             payload.setByte(at, payload.getByte(at) ^ 1 << at % 8);
             assertMalformed(BulkCodec.END, payload, "");
+            payload.release();
         }
     }
 
