@@ -82,7 +82,8 @@ class OverlayNodeTest {
                 .until(
                         () -> Nodes.answer(party.at(chain.get(3))::survey),
                         // A member asks those that it has heard of, and the cluster's gossip may come after the tree.
-                        found -> found.members().size() == 4
+                        found -> found.silent().isEmpty()
+                                && found.members().size() == 4
                                 && found.members().stream()
                                         .anyMatch(member ->
                                                 member.coordinateErrorP50().isPresent()));

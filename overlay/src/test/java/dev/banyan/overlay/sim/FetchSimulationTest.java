@@ -147,6 +147,16 @@ class FetchSimulationTest {
         group.simulation().runFor(Duration.ofMillis(1000 + random.nextInt(4000)));
     }
 
+    private static void assertOneFetchOutlastsShortPartition(SimGroup group) {
+        group.simulation().runFor(Duration.ofSeconds(7));
+        group.simulation().healAll();
+
+        getIt(group, all(), Duration.ofSeconds(60));
+        assertThat(group.origin().fetchCount())
+                .as(SimGroups.rerun(group.simulation()))
+                .isOne();
+    }
+
     private static void assertFetched(SimGroup group, double copiesMax) {
         assertThat(group.origin().sentBytes() / (double) BYTES)
                 .as(SimGroups.rerun(group.simulation()))
@@ -193,13 +203,8 @@ class FetchSimulationTest {
                 all().stream().filter(member -> !few.contains(member)).toList();
         group.simulation().partition(few, most);
         all().forEach(client -> group.want(client, KEY));
-        group.simulation().runFor(Duration.ofSeconds(7));
-        group.simulation().healAll();
 
-        getIt(group, all(), Duration.ofSeconds(60));
-        assertThat(group.origin().fetchCount())
-                .as(SimGroups.rerun(group.simulation()))
-                .isOne();
+        assertOneFetchOutlastsShortPartition(group);
     }
 
     @ParameterizedTest
@@ -216,13 +221,8 @@ class FetchSimulationTest {
                 .partition(
                         List.of(fetcher),
                         all().stream().filter(member -> member != fetcher).toList());
-        group.simulation().runFor(Duration.ofSeconds(7));
-        group.simulation().healAll();
 
-        getIt(group, all(), Duration.ofSeconds(60));
-        assertThat(group.origin().fetchCount())
-                .as(SimGroups.rerun(group.simulation()))
-                .isOne();
+        assertOneFetchOutlastsShortPartition(group);
     }
 
     @ParameterizedTest
