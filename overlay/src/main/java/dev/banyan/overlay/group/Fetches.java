@@ -36,6 +36,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,45 +118,62 @@ final class Fetches {
      * @return fails if nobody has it
      */
     CompletionStage<GrowingContent> kept(String key) {
+        Function<ContentStore.Kept, GrowingContent> found = kept -> whole(key, key, kept);
+        return find(key, found, () -> unlessNamed(OriginFetch.requireKey(key), found, answer -> ask(key, answer)));
+    }
+
+    /** The content of the store, or else what the other way brings. Any thread. */
+    private CompletionStage<GrowingContent> find(
+            String key,
+            Function<ContentStore.Kept, GrowingContent> found,
+            Supplier<CompletionStage<GrowingContent>> otherwise) {
         ContentStore store = store();
-        return CompletableFuture.supplyAsync(() -> store.find(key), origins.blocking())
-                .thenCompose(there ->
-                        there.isPresent() ? CompletableFuture.completedFuture(there) : namedMeanwhile(key, store))
-                .thenCompose(there ->
-                        there.isPresent() ? CompletableFuture.completedFuture(whole(key, key, there.get())) : ask(key));
+        return CompletableFuture.supplyAsync(() -> store.find(key).map(found), origins.blocking())
+                .thenCompose(
+                        there -> there.isPresent() ? CompletableFuture.completedFuture(there.get()) : otherwise.get());
     }
 
-    /** Content that was not in the store when somebody looked, and has got its name there since; mostly empty. Any thread. */
-    private CompletionStage<Optional<ContentStore.Kept>> namedMeanwhile(String key, ContentStore store) {
-        CompletionStage<Boolean> isNamed = group.ask(answer -> {
+    /**
+     * Goes on with content that was not in the store when the caller looked. It may have got its name there since: then this looks again.
+     * The check and {@code otherwise} are one turn of the loop, so that no content gets its name between them. Any thread.
+     *
+     * @param otherwise runs on the loop, and completes what it is given
+     */
+    private CompletionStage<GrowingContent> unlessNamed(
+            String key,
+            Function<ContentStore.Kept, GrowingContent> found,
+            Consumer<CompletableFuture<GrowingContent>> otherwise) {
+        CompletionStage<CompletionStage<GrowingContent>> way = group.ask(chosen -> {
             Wanted known = wanted.get(key);
-            answer.complete(known != null && known.named);
-        });
-        return isNamed.thenApplyAsync(named -> named ? store.find(key) : Optional.empty(), origins.blocking());
-    }
-
-    private CompletionStage<GrowingContent> ask(String key) {
-        OriginFetch.requireKey(key);
-        return group.ask(answer -> {
-            Wanted present = present(key);
-            if (present == null) {
-                inquiries.ask(key, answer);
+            if (known != null && known.named) {
+                chosen.complete(find(key, found, () -> {
+                    group.later(() -> forgetRemoved(known));
+                    return unlessNamed(key, found, otherwise);
+                }));
             } else {
-                answer.complete(content(present));
+                CompletableFuture<GrowingContent> answer = new CompletableFuture<>();
+                otherwise.accept(answer);
+                chosen.complete(answer);
             }
         });
+        return way.thenCompose(content -> content);
     }
 
-    /** What comes of content that is not in the store; null if nothing does. */
-    private @Nullable Wanted present(String key) {
-        Wanted present = wanted.get(key);
-        if (present == null || !present.named) {
-            return present;
+    /** Somebody has removed whole content from the store. */
+    private void forgetRemoved(Wanted want) {
+        if (wanted.has(want)) {
+            forget(want);
+            transfers.tell((directory, now) -> directory.release(now, want.key));
         }
-        // Somebody has removed it from the store.
-        forget(present);
-        transfers.tell((directory, now) -> directory.release(now, key));
-        return null;
+    }
+
+    private void ask(String key, CompletableFuture<GrowingContent> answer) {
+        Wanted present = wanted.get(key);
+        if (present == null) {
+            inquiries.ask(key, answer);
+        } else {
+            answer.complete(content(present));
+        }
     }
 
     private GrowingContent whole(String key, String name, ContentStore.Kept kept) {
@@ -223,37 +242,34 @@ final class Fetches {
     }
 
     private CompletionStage<GrowingContent> take(Wanted mine, Wanted.@Nullable Preload preload, ContentStore store) {
-        return namedMeanwhile(mine.key, store).thenCompose(there -> {
-            if (there.isEmpty()) {
-                return begin(mine, preload, store);
-            }
+        Function<ContentStore.Kept, GrowingContent> found = kept -> {
             store.release(mine.key);
-            return CompletableFuture.completedFuture(whole(mine.key, mine.name, there.get()));
-        });
+            return whole(mine.key, mine.name, kept);
+        };
+        return unlessNamed(mine.key, found, begun -> take(mine, preload, store, begun));
     }
 
-    private CompletionStage<GrowingContent> begin(Wanted mine, Wanted.@Nullable Preload preload, ContentStore store) {
-        return group.ask(begun -> {
-            Wanted present = present(mine.key);
-            String refusal = refusal(mine.key, present == null);
-            if (refusal != null) {
-                if (present == null) {
-                    store.release(mine.key);
-                }
-                begun.completeExceptionally(new OverlayException(refusal));
-                return;
+    private void take(
+            Wanted mine,
+            Wanted.@Nullable Preload preload,
+            ContentStore store,
+            CompletableFuture<GrowingContent> begun) {
+        Wanted present = wanted.get(mine.key);
+        String refusal = refusal(mine.key, present == null);
+        if (refusal != null) {
+            if (present == null) {
+                store.release(mine.key);
             }
-            Wanted want = present == null ? mine : present;
-            want.content = want.content == null ? mine.content : want.content;
-            want.preload = want.preload == null ? preload : want.preload;
-            begun.complete(content(want));
-            if (!want.growth.isWhole()) {
-                begin(
-                        want,
-                        store,
-                        mine.content != null && mine.content.options().onlyFromGroup());
-            }
-        });
+            begun.completeExceptionally(new OverlayException(refusal));
+            return;
+        }
+        Wanted want = present == null ? mine : present;
+        want.content = want.content == null ? mine.content : want.content;
+        want.preload = want.preload == null ? preload : want.preload;
+        begun.complete(content(want));
+        if (!want.growth.isWhole()) {
+            begin(want, store, mine.content != null && mine.content.options().onlyFromGroup());
+        }
     }
 
     /** Why content cannot be had now; null if it can. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +90,41 @@ class FetchOnNodesTest {
             assertThat(read(nodes, "b", again).join().toArray()).isEqualTo(content);
             assertThat(server.sentBytes()).isEqualTo(content.length);
         }
+    }
+
+    @Test
+    void clientsThatAskWhileContentEntersTheStoreCauseNoSecondFetch() throws Exception {
+        byte[] content = content(20);
+        try (WebServer server = new WebServer();
+                Nodes nodes = new Nodes(directory)) {
+            nodes.start("a", this::withStore);
+            Nodes.Party party = nodes.party("g");
+            for (int file = 0; file < 30; file++) {
+                String path = "/" + file;
+                server.file(path, content, "\"1\"");
+                CompletableFuture.allOf(Stream.generate(() -> askUntilStored(party.at("a"), server.uri(path)))
+                                .limit(8)
+                                .toArray(CompletableFuture[]::new))
+                        .get(SOON.toSeconds(), TimeUnit.SECONDS);
+            }
+            assertThat(server.requests().stream().filter(request -> request.startsWith("GET ")))
+                    .hasSize(30)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
+    /** Asks again as soon as it has an answer, until the content has come from the store three times. */
+    private static CompletableFuture<Void> askUntilStored(Group group, URI uri) {
+        AtomicInteger stored = new AtomicInteger();
+        return askWhile(group, uri, from -> from != FetchedContent.From.STORE || stored.incrementAndGet() < 3);
+    }
+
+    private static CompletableFuture<Void> askWhile(Group group, URI uri, Predicate<FetchedContent.From> goesOn) {
+        return group.fetch(uri, FetchOptions.defaults())
+                .toCompletableFuture()
+                .thenComposeAsync(content -> goesOn.test(content.from())
+                        ? askWhile(group, uri, goesOn)
+                        : CompletableFuture.completedFuture(null));
     }
 
     @Test
