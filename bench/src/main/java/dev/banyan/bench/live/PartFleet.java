@@ -38,7 +38,7 @@ public final class PartFleet implements AutoCloseable {
     /** Of so many of Netty's buffers one is watched; by default of 128, which takes 2 to 3 % of a relay's processor time. */
     private static final String FEW_LEAK_SAMPLES = "-Dio.netty.leakDetection.samplingInterval=4096";
 
-    /** System properties by which the launcher tells how it runs nodes: options of the JVM, with commas between them, and the archive of classes. */
+    /** System properties by which the launcher tells how it runs nodes: options of the JVM, with semicolons between them, and the archive of classes. */
     private static final String NODE_JVM = "banyan.bench.jvm";
 
     private static final String CLASSES = "banyan.classes";
@@ -109,7 +109,7 @@ public final class PartFleet implements AutoCloseable {
 
     private static List<String> asNodesRun() {
         List<String> options = new ArrayList<>();
-        Optional.ofNullable(System.getProperty(NODE_JVM)).ifPresent(jvm -> options.addAll(List.of(jvm.split(","))));
+        Optional.ofNullable(System.getProperty(NODE_JVM)).ifPresent(jvm -> options.addAll(List.of(jvm.split(";"))));
         Optional.ofNullable(System.getProperty(CLASSES))
                 .ifPresent(classes -> options.add("-XX:SharedArchiveFile=" + classes));
         return options;
