@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,6 +21,7 @@ class StripedTransferSimulationTest {
     private static final int MEMBERS = 17;
     private static final int STRIPES = 4;
     private static final long UPLINK = 100_000_000;
+    private static final long NARROW_UPLINK = UPLINK / 16;
     /** A chunk, and half of a round trip. */
     private static final double HOP_SECONDS = CHUNK * 8.0 / UPLINK + 0.05;
 
@@ -160,6 +162,31 @@ class StripedTransferSimulationTest {
         assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.02);
     }
 
+    /** A file takes 54 s here. Stripes stay where a rate that was told is near the border. */
+    @Test
+    void aLongFirstFileMostlyGoesOnAsAChainAndLosesLittleByTheChange() {
+        int chains = 0;
+        for (long seed = 1; seed <= 8; seed++) {
+            SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
+            TransferId id = group.send(0, FILE, CHUNK, STRIPES);
+            double seconds = untilAllHaveIt(group, id, Duration.ofSeconds(120));
+            assertThat(seconds).as("seed %d", seed).isLessThan(1.1 * FILE * 8.0 / NARROW_UPLINK);
+            assertThat(sourceCopies(group, id)).as("seed %d", seed).isLessThanOrEqualTo(1.1);
+            // By stripes each sends three quarters or more; the last of a chain sends next to nothing.
+            chains += group.alive().stream().anyMatch(node -> stats(node, id).sentBytes() < FILE / 3) ? 1 : 0;
+        }
+        assertThat(chains).isGreaterThanOrEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void allWhoLiveGetItWhenOthersCrashFreezeOrComeWhileStripesBecomeAChain(long seed) {
+        faults(
+                SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), MEMBERS, NARROW_UPLINK),
+                seed,
+                Duration.ofSeconds(3));
+    }
+
     private static SimGroup withKnownRates(long seed) {
         SimGroup group = grown(seed);
         untilAllHaveIt(group, group.send(0, FILE, CHUNK, STRIPES), Duration.ofSeconds(60));
@@ -263,11 +290,16 @@ class StripedTransferSimulationTest {
     }
 
     private static void faults(SimGroup group, long seed) {
+        faults(group, seed, Duration.ofMillis(900));
+    }
+
+    /** @param apart the longest time between two faults */
+    private static void faults(SimGroup group, long seed, Duration apart) {
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed * 31);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         for (int fault = 0; fault < 6; fault++) {
-            simulation.runFor(Duration.ofMillis(random.nextInt(900)));
+            simulation.runFor(Duration.ofMillis(random.nextInt((int) apart.toMillis())));
             int victim = 1 + random.nextInt(MEMBERS - 1);
             switch (random.nextInt(4)) {
                 case 0 -> group.crash(victim);
@@ -276,7 +308,7 @@ class StripedTransferSimulationTest {
                 default -> group.join(MEMBERS + fault, 0);
             }
         }
-        untilAllHaveIt(group, id, Duration.ofSeconds(90));
+        untilAllHaveIt(group, id, apart.multipliedBy(100));
         assertThat(wasted(group, id)).as(SimGroups.rerun(simulation)).isLessThanOrEqualTo(0.1);
     }
 }

@@ -25,6 +25,7 @@ final class PlanSchedule {
 
     private long lookedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
+    private long firstPlannedNanos = NEVER_YET;
     /** A plan is needed that has to wait until then. */
     private long neededNanos = TreeProtocol.NEVER;
 
@@ -66,6 +67,7 @@ final class PlanSchedule {
      */
     PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean limited, long nowNanos) {
         planner.limited(limited);
+        planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
         PlanJob job = new PlanJob(planner, roster, version, intervals);
         underWay = job;
@@ -86,6 +88,7 @@ final class PlanSchedule {
             neededNanos = plannedNanos + job.patience() * intervalNanos;
         }
         plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
+        firstPlannedNanos = firstPlannedNanos == NEVER_YET ? plannedNanos : firstPlannedNanos;
         return true;
     }
 }

@@ -24,6 +24,8 @@ final class StripeChain {
     private static final double HOP_SECONDS = 0.01;
     /** What hops may add to the time of one copy: what stripes lose where uplinks are shared (docs/decisions/0010). */
     private static final double HOPS_SHARE = 0.1;
+    /** What a chain must save of a transfer that goes by stripes already: new links are made, and the first member catches up. */
+    private static final double TAKE_OVER_SECONDS = 3;
     /** Rates of which one is less than so many times the other may differ by chance alone. */
     private static final double ALIKE = Math.sqrt(2);
     /** More steps of that size than there are between any two rates. */
@@ -50,6 +52,30 @@ final class StripeChain {
         double bitsPerSecond = rates.quantile(0.5);
         double hopSeconds = header.chunkBytes() * 8.0 / bitsPerSecond + HOP_SECONDS;
         return receivers * hopSeconds <= HOPS_SHARE * header.fileBytes() * 8.0 / bitsPerSecond;
+    }
+
+    /**
+     * Whether a transfer that began by stripes ends sooner as a chain. Every receiver must be known to keep up with the source,
+     * since a chain hides who is slow.
+     *
+     * @param runningSeconds how long the transfer has gone by stripes
+     */
+    boolean isWorthTakingOver(SortedMap<NodeId, RosterMember> roster, double runningSeconds) {
+        if (!isBest(roster)) {
+            return false;
+        }
+        RosterMember source = roster.get(header.source());
+        long sent = source == null ? 0 : source.access().up();
+        long rate = Math.max(sent, KnownRates.of(roster, AccessRate::down).quantile(0.5));
+        boolean allKeepUp =
+                roster.values().stream().allMatch(m -> m.id().equals(header.source()) || keepsUp(m.access(), rate));
+        double leftSeconds = header.fileBytes() * 8.0 / rate - runningSeconds;
+        return allKeepUp && HOPS_SHARE * leftSeconds >= TAKE_OVER_SECONDS;
+    }
+
+    /** Whether a member receives about that many bits per second, and nothing says that it sends less. */
+    private static boolean keepsUp(AccessRate access, long rate) {
+        return access.down() * ALIKE >= rate && (!access.upFull() || access.up() * ALIKE >= rate);
     }
 
     /** In the order of the roster. Who was in the chain before, and is as quick as it was then, follows the same one. */

@@ -70,6 +70,7 @@ public final class StripePlanner {
     private boolean star;
 
     private boolean limited;
+    private double runningSeconds;
     /** Whether it is due for nothing but what members tell that they can receive and send. */
     private boolean onlyForRates;
 
@@ -110,6 +111,11 @@ public final class StripePlanner {
         limited = isLimited;
     }
 
+    /** The first plan was made so many nanoseconds ago. */
+    public void running(long nanos) {
+        runningSeconds = nanos / 1e9;
+    }
+
     /**
      * How many times the least time between two plans must pass before one that is due. Rates that members tell of their first seconds
      * say little, and each plan takes links away: each that only follows them waits twice as long as the one before.
@@ -129,7 +135,16 @@ public final class StripePlanner {
         }
         boolean spoilt = isSpoilt(planned, roster);
         onlyForRates = !spoilt;
-        return spoilt || weakMembers.areOthers(roster);
+        return spoilt || weakMembers.areOthers(roster) || becomesChain(planned, roster);
+    }
+
+    /** The first file of a group begins by stripes, since no rates are known. A long one goes on as a chain once they are. */
+    private boolean becomesChain(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        return !planned.isChain()
+                && !star
+                && !limited
+                && weakMembers.areNone()
+                && chain.isWorthTakingOver(roster, runningSeconds);
     }
 
     private static boolean isSpoilt(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
@@ -179,10 +194,10 @@ public final class StripePlanner {
                         < STAR_SHARE * source.access().up();
     }
 
-    /** What was begun stays: other stripes would take everybody's upstreams away. */
+    /** What was begun mostly stays: other stripes would take everybody's upstreams away. */
     private boolean isChain(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         if (latest != null) {
-            return latest.isChain();
+            return latest.isChain() || becomesChain(latest, roster);
         }
         // Several slow senders at its end would hold each other up, however much they can receive.
         return chain.isBest(roster) && (weak.size() <= 1 || weakMembers.receiveLittle(roster));

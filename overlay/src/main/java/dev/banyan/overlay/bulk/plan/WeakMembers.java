@@ -40,6 +40,11 @@ final class WeakMembers {
         return !find(roster).equals(left);
     }
 
+    /** Whether none was chosen for the latest plan. */
+    boolean areNone() {
+        return chosen.isEmpty();
+    }
+
     /** Whether all that were chosen receive little, whatever they can send. */
     boolean receiveLittle(SortedMap<NodeId, RosterMember> roster) {
         return receivingLittle(roster).containsAll(chosen);

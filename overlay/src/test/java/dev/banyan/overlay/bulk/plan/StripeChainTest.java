@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,47 @@ class StripeChainTest {
         assertThat(plannerOfLargeFile(0).plan(roster, VERSION).orElseThrow().stripeCount())
                 .as("one takes no children")
                 .isGreaterThan(1);
+    }
+
+    /** Of a file that takes 80 s, and that began before any rate was known. */
+    private static StripePlanner plannerOfFirstFile() {
+        StripePlanner planner = planner(0, 1_000_000_000);
+        assertThat(planner.plan(rosterWithRates(9, 0), VERSION).orElseThrow().stripeCount())
+                .isGreaterThan(1);
+        return planner;
+    }
+
+    @Test
+    void aLongFirstFileGoesOnAsAChainOnceAllAreKnownToBeAlike() {
+        StripePlanner planner = plannerOfFirstFile();
+        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
+        assertThat(planner.isDue(roster)).isTrue();
+        assertThat(chain(planner.plan(roster, VERSION).orElseThrow())).startsWith(node(0));
+        assertThat(planner.isDue(roster)).isFalse();
+    }
+
+    @Test
+    void stripesStayWhereAChainMayBeSlowerOrSavesLittle() {
+        assertThat(plannerOfFirstFile().isDue(rosterWithRates(9, 8)))
+                .as("one rate is unknown")
+                .isFalse();
+        TreeMap<NodeId, RosterMember> uneven = rosterWithRates(9, 9);
+        told(uneven, 3, new AccessRate(60_000_000, 0, false));
+        assertThat(plannerOfFirstFile().isDue(uneven)).as("one receives less").isFalse();
+        assertThat(plannerOfFirstFile()
+                        .plan(rosterWithSlowSenders(7), VERSION)
+                        .orElseThrow()
+                        .stripeCount())
+                .as("two send little")
+                .isGreaterThan(1);
+        StripePlanner late = plannerOfFirstFile();
+        late.running(Duration.ofSeconds(55).toNanos());
+        assertThat(late.isDue(rosterWithRates(9, 9))).as("most has gone").isFalse();
+        StripePlanner limited = plannerOfFirstFile();
+        limited.limited(true);
+        assertThat(limited.isDue(rosterWithRates(9, 9)))
+                .as("a limit sets the pace")
+                .isFalse();
     }
 
     @Test
