@@ -187,6 +187,23 @@ class StripedTransferSimulationTest {
                 Duration.ofSeconds(3));
     }
 
+    /** All of 8 receivers pass a stripe on, so many of them give each other one. The file takes 27 s, too little for a chain. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void whoTurnedToTheSourceGoesBackToAParentThatTakesAnotherStripeFromIt(long seed) {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, UPLINK / 8);
+        Simulation simulation = group.simulation();
+        SplittableRandom random = new SplittableRandom(seed * 13);
+        TransferId id = group.send(0, FILE, CHUNK, STRIPES);
+        for (int i = 0; i < 3; i++) {
+            simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
+            SimGroups.freeze(simulation, 1 + random.nextInt(8), random.nextLong(1_000_000_000L, 3_000_000_000L));
+        }
+        untilAllHaveIt(group, id, Duration.ofSeconds(120));
+        // A member that stays with the source has it send a quarter more.
+        assertThat(sourceCopies(group, id)).as(SimGroups.rerun(simulation)).isLessThan(1.25);
+    }
+
     private static SimGroup withKnownRates(long seed) {
         SimGroup group = grown(seed);
         untilAllHaveIt(group, group.send(0, FILE, CHUNK, STRIPES), Duration.ofSeconds(60));

@@ -338,14 +338,14 @@ final class UpstreamChoice {
 
     /**
      * Whether it has got at least half as much of the stripe as this node since that was last asked, and may catch up about as fast, so
-     * that the wait will be short. What it takes from this node says nothing.
+     * that the wait will be short. If it takes this stripe from this node, its gain says nothing.
      */
     private boolean keepsUp(int stripe, PeerLink planned) {
         int theirs = state.heldBy(planned, stripe);
         int own = state.held(stripe);
         int gained = theirs - turns[stripe].plannedThen;
         boolean fast = gained > 0 && 2 * gained >= own - turns[stripe].ownThen && own - theirs <= 2 * gained;
-        return fast && planned.downstream.stripes().isEmpty();
+        return fast && !planned.downstream.stripes().has(stripe);
     }
 
     private @Nullable PeerLink planned(int stripe, @Nullable PeerLink current) {
