@@ -7,7 +7,9 @@ import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.cli.Console;
 import dev.banyan.overlay.cli.Json;
@@ -32,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Does once what nodes and short commands do. The launcher runs it after each build and has the JVM write down which classes that took
- * ({@code -XX:ArchiveClassesAtExit}): nodes and commands that start with this archive need less time and memory. Two nodes on loopback, in
+ * ({@code -XX:ArchiveClassesAtExit}): nodes and commands that start with this archive need less time and memory. A few nodes on loopback, in
  * a temporary directory; each step ends within its time.
  */
 final class Rehearsal {
@@ -49,6 +51,7 @@ final class Rehearsal {
         try {
             LogLevel.off.apply();
             run(home);
+            repair();
             runPeers(home);
             code = 0;
         } finally {
@@ -102,6 +105,29 @@ final class Rehearsal {
             get(config, home.resolve("fetched"));
             node.close();
         }
+    }
+
+    /** A topic passes along three nodes, and the middle one dies. The first repair of a node would else wait while its classes are made. */
+    private static void repair() {
+        OverlaySettings line = OverlaySettings.load().with("banyan.tree.fan-out", 1);
+        Overlay root = Overlay.start(line.withName("root").with("banyan.tree.root-preference", 1));
+        OverlaySettings joining = line.withSeeds(List.of(root.controlAddress()));
+        Overlay relay = Overlay.start(joining.withName("relay"));
+        Overlay leaf = Overlay.start(joining.withName("leaf"));
+        Group atRoot = await(root.join("line"));
+        await(relay.join("line"));
+        await(atRoot.awaitMembers(2, Duration.ofSeconds(STEP_SECONDS)));
+        Group atLeaf = await(leaf.join("line"));
+        await(atLeaf.topic("news", TopicCodec.text())
+                .listen(SubscribeOptions.latest(), delivery -> {})
+                .ready());
+        Publisher<String> publisher = atRoot.topic("news", TopicCodec.text())
+                .publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+        await(publisher.publish("before"));
+        relay.crash();
+        await(publisher.publish("after"));
+        leaf.crash();
+        root.crash();
     }
 
     private static void get(Path config, Path output) throws IOException {
