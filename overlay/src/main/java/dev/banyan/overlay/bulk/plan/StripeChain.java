@@ -24,7 +24,7 @@ final class StripeChain {
     private static final double HOP_SECONDS = 0.01;
     /** What hops may add to the time of one copy: what stripes lose where uplinks are shared (docs/decisions/0010). */
     private static final double HOPS_SHARE = 0.1;
-    /** What a chain must save of a transfer that goes by stripes already: new links are made, and the first member catches up. */
+    /** The root changes stripes to a chain only if that saves so many seconds. Members lose time while they dial their new parents. */
     private static final double TAKE_OVER_SECONDS = 3;
     /** Rates of which one is less than so many times the other may differ by chance alone. */
     private static final double ALIKE = Math.sqrt(2);

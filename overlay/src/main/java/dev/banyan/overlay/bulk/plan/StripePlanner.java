@@ -194,7 +194,7 @@ public final class StripePlanner {
                         < STAR_SHARE * source.access().up();
     }
 
-    /** What was begun mostly stays: other stripes would take everybody's upstreams away. */
+    /** The root keeps the shape of a running transfer, unless {@link #becomesChain} holds. Every member loses its upstreams by a change. */
     private boolean isChain(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         if (latest != null) {
             return latest.isChain() || becomesChain(latest, roster);
