@@ -80,6 +80,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Downloads from origin servers. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+    </dependency>
+    <!-- The registry mirror of standalone nodes. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The admin interface and the command line of nodes that are processes of their own; an application that embeds a node needs
          none of it. -->
     <dependency>
@@ -246,6 +257,8 @@
               <classpathDependencyExcludes>
                 <exclude>io.netty:netty-buffer</exclude>
                 <exclude>io.netty:netty-codec-base</exclude>
+                <exclude>io.netty:netty-codec-compression</exclude>
+                <exclude>io.netty:netty-codec-http</exclude>
                 <exclude>io.netty:netty-common</exclude>
                 <exclude>io.netty:netty-handler</exclude>
                 <exclude>io.netty:netty-resolver</exclude>
