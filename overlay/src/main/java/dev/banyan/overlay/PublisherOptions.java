@@ -57,6 +57,16 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
         if (namesAndLabels.isEmpty()) {
             throw new IllegalArgumentException("no receiver is named; to publish to all members leave them out");
         }
-        return new PublisherOptions(ack, timeout, List.copyOf(namesAndLabels));
+        return new PublisherOptions(ack, timeout, Selector.replaceNames(receivers, namesAndLabels));
+    }
+
+    /**
+     * With messages that only members that match the selector deliver. With {@link #withReceivers}, a member must meet both. The publisher
+     * resolves the selector to names, at most one second before it publishes a message.
+     *
+     * @param selector {@link Topic#publisher(PublisherOptions)} fails if no member matches it. If none matches later, nobody delivers the messages
+     */
+    public PublisherOptions withSelector(Selector selector) {
+        return new PublisherOptions(ack, timeout, selector.restrict(receivers));
     }
 }

@@ -35,6 +35,15 @@ public interface Questions<Q, A> {
     CompletionStage<GatheredAnswers<A>> ask(Q question, Duration atMost, List<String> members);
 
     /**
+     * Asks the members that match a selector; see {@link #ask(Object, Duration, List)}.
+     *
+     * @throws OverlayException also if no member matches
+     */
+    default CompletionStage<GatheredAnswers<A>> ask(Q question, Duration atMost, Selector selector) {
+        return ask(question, atMost, selector.restrict(List.of()));
+    }
+
+    /**
      * Answers such questions from now on.
      *
      * @param how finds the answer. The node calls it for up to 8 questions at a time, on threads where it may block. If it throws, the node

@@ -8,8 +8,8 @@ import java.util.List;
  * How a file is sent. Immutable.
  *
  * @param limitBitsPerSecond bound of what each node sends of it, all its links together; 0 for no limit, at most {@value #LIMIT_MAX}
- * @param receivers names of the members that are to get it, or labels such as {@code role=web} for all that have it now; empty: all, also those
- *     that join soon after
+ * @param receivers names of the members that are to get it, or labels such as {@code role=web} for all that have it now; a member that
+ *     matches any entry gets it, unless a {@link Selector} restricts the list. Empty: all, also those that join soon after
  * @param directory how, if it is a directory
  * @param rehearsal whether nothing is sent, and members only say how much they lack of it: {@link MemberResult#lackingBytes}
  */
@@ -59,7 +59,15 @@ public record SendOptions(
         if (names.isEmpty()) {
             throw new IllegalArgumentException("no receiver is named; to send to all members leave them out");
         }
-        return new SendOptions(limitBitsPerSecond, List.copyOf(names), directory, rehearsal);
+        return new SendOptions(limitBitsPerSecond, Selector.replaceNames(receivers, names), directory, rehearsal);
+    }
+
+    /**
+     * Only to members that match the selector when the transfer starts. With {@link #withReceivers}, a member must meet both. The transfer is
+     * refused if no member matches.
+     */
+    public SendOptions withSelector(Selector selector) {
+        return new SendOptions(limitBitsPerSecond, selector.restrict(receivers), directory, rehearsal);
     }
 
     /** If it is a directory, with these options. */

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -138,6 +139,9 @@ public interface AdminBackend {
 
     /** The members of the node's group, by their names. */
     List<MemberInfo> groupMembers();
+
+    /** The live members whose labels the node has received. */
+    Set<String> membersWithKnownLabels();
 
     /** Round trips to the others; see {@link dev.banyan.overlay.Group#roundTrips}. */
     CompletionStage<SortedMap<String, RoundTrip>> roundTrips();

@@ -196,7 +196,8 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("v1").slash("topics").slash(segment()).slash("publish"),
                         topic -> get(() -> parameters(
-                                List.of(TopicRoutes.ACK, TopicRoutes.TO), values -> topics.publish(topic, values)))));
+                                List.of(TopicRoutes.ACK, TopicRoutes.TO, RequestBody.WHERE),
+                                values -> topics.publish(topic, values)))));
     }
 
     private Route orders() {
@@ -206,7 +207,8 @@ final class AdminRoutes extends AllDirectives {
                         () -> concat(
                                 post(() -> bare(() -> body(bytes -> send(RequestBody.order(bytes))))),
                                 get(() -> parameters(
-                                        List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO), sending::content)))),
+                                        List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestBody.WHERE),
+                                        sending::content)))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),
                         name -> post(() -> bare(() -> body(bytes -> rollback(name, RequestBody.rollback(bytes)))))),

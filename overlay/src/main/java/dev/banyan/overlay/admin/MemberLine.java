@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels of its configuration, by name
  * @param rttMillis round trip between the node and this member; null if it is not known, and of the node itself
  * @param rttEstimated whether that is predicted from coordinates, not measured
+ * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an older node
  */
 public record MemberLine(
         String name,
@@ -24,14 +25,15 @@ public record MemberLine(
         long runsSeconds,
         SortedMap<String, String> labels,
         @Nullable Double rttMillis,
-        boolean rttEstimated) {
+        boolean rttEstimated,
+        @Nullable Boolean labelsKnown) {
     private static final double MILLI_NANOS = 1e6;
 
     public MemberLine {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    static MemberLine of(MemberInfo member, Instant now, @Nullable RoundTrip roundTrip) {
+    static MemberLine of(MemberInfo member, Instant now, @Nullable RoundTrip roundTrip, boolean labelsKnown) {
         long seconds = Math.max(0, Duration.between(member.since(), now).toSeconds());
         return new MemberLine(
                 member.name(),
@@ -39,6 +41,7 @@ public record MemberLine(
                 seconds,
                 member.labels(),
                 roundTrip == null ? null : roundTrip.time().toNanos() / MILLI_NANOS,
-                roundTrip != null && roundTrip.estimated());
+                roundTrip != null && roundTrip.estimated(),
+                labelsKnown);
     }
 }

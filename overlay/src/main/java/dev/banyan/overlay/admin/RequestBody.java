@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.origin.Origin;
 import dev.banyan.tree.config.BitRate;
@@ -36,13 +37,14 @@ final class RequestBody {
     private static final String FILE = "file";
     private static final String LIMIT = "limit";
     private static final String TO = "to";
+    static final String WHERE = "where";
     private static final String KEEP_VERSIONS = "keepVersions";
     private static final String EXCLUDE = "exclude";
     private static final String INCLUDE = "include";
     private static final String OWNERS = "owners";
     private static final String DRY_RUN = "dryRun";
     private static final Set<String> SEND_FIELDS =
-            Set.of(FILE, LIMIT, TO, EXCLUDE, INCLUDE, OWNERS, KEEP_VERSIONS, DRY_RUN);
+            Set.of(FILE, LIMIT, TO, WHERE, EXCLUDE, INCLUDE, OWNERS, KEEP_VERSIONS, DRY_RUN);
     private static final String VERSION = "version";
     private static final String ROLLBACK_FORM =
             "; send {}, or {\"version\": \"3f2a91c0\"} for a version that GET /v1/releases tells, and for some members alone"
@@ -118,15 +120,16 @@ final class RequestBody {
 
     /** What {@code {"question": "any text"}} asks; see {@link #QUESTION_FORM} for what else may be there. */
     static Question question(byte[] body) {
-        JsonNode object = object(body, Set.of(QUESTION, WITHIN_MILLIS, TO), QUESTION_FORM);
+        JsonNode object = object(body, Set.of(QUESTION, WITHIN_MILLIS, TO, WHERE), QUESTION_FORM);
         JsonNode within = object.path(WITHIN_MILLIS);
         if (!within.isMissingNode() && !within.isInt()) {
             throw new BadRequestException("'withinMillis' is no number: " + within + QUESTION_FORM);
         }
+        List<String> to = object.has(TO) ? names(object.get(TO), QUESTION_FORM) : List.of();
         return new Question(
                 text(object, QUESTION, QUESTION_FORM),
                 Duration.ofMillis(within.asInt(WITHIN_MILLIS_DEFAULT)),
-                object.has(TO) ? names(object.get(TO), QUESTION_FORM) : List.of());
+                selector(object, QUESTION_FORM).map(where -> where.restrict(to)).orElse(to));
     }
 
     /** What {@code {"id": "...", "answer": "any text"}} answers. */
@@ -152,9 +155,10 @@ final class RequestBody {
 
     /** What {@code {"url": "https://host/file"}} orders; see {@link #PRELOAD_FORM} for what else may be there. */
     static PreloadOrder preloadOrder(byte[] body) {
-        JsonNode object = object(body, Set.of(URL, HEADERS, DIGEST, LIMIT, TO), PRELOAD_FORM);
+        JsonNode object = object(body, Set.of(URL, HEADERS, DIGEST, LIMIT, TO, WHERE), PRELOAD_FORM);
         FetchOptions options = fetchOptions(object, false, PRELOAD_FORM);
-        SendOptions toAll = SendOptions.defaults().withLimit(options.limitBitsPerSecond());
+        SendOptions toAll =
+                selected(SendOptions.defaults().withLimit(options.limitBitsPerSecond()), object, PRELOAD_FORM);
         URI uri = uri(object, PRELOAD_FORM);
         JsonNode to = object.path(TO);
         if (!to.isNumber()) {
@@ -206,7 +210,7 @@ final class RequestBody {
     static SendOrder order(byte[] body) {
         JsonNode object = object(body, SEND_FIELDS, SEND_FORM);
         Path file = path(text(object, FILE, SEND_FORM));
-        SendOptions plain = SendOptions.defaults();
+        SendOptions plain = selected(SendOptions.defaults(), object, SEND_FORM);
         SendOptions options = (flag(object, DRY_RUN, SEND_FORM) ? plain.asRehearsal() : plain)
                 .withLimit(object.has(LIMIT) ? rate(object, LIMIT, SEND_FORM) : 0)
                 .withDirectory(directory(object));
@@ -256,8 +260,8 @@ final class RequestBody {
     record RollbackOrder(Optional<String> version, SendOptions options) {}
 
     static RollbackOrder rollback(byte[] body) {
-        JsonNode object = object(body, Set.of(VERSION, TO), ROLLBACK_FORM);
-        SendOptions toAll = SendOptions.defaults();
+        JsonNode object = object(body, Set.of(VERSION, TO, WHERE), ROLLBACK_FORM);
+        SendOptions toAll = selected(SendOptions.defaults(), object, ROLLBACK_FORM);
         return new RollbackOrder(
                 object.has(VERSION) ? Optional.of(text(object, VERSION, ROLLBACK_FORM)) : Optional.empty(),
                 object.has(TO) ? toAll.withReceivers(names(object.get(TO), ROLLBACK_FORM)) : toAll);
@@ -275,6 +279,27 @@ final class RequestBody {
             throw new BadRequestException("the field 'to' is not a list of names" + form);
         }
         return receivers(names);
+    }
+
+    private static SendOptions selected(SendOptions options, JsonNode object, String form) {
+        return selector(object, form).map(options::withSelector).orElse(options);
+    }
+
+    private static Optional<Selector> selector(JsonNode object, String form) {
+        return object.has(WHERE) ? Optional.of(selector(text(object, WHERE, form))) : Optional.empty();
+    }
+
+    /** The selector in the query parameter {@code where}, if there is one. */
+    static Optional<Selector> selector(Map<String, List<String>> parameters) {
+        return Optional.ofNullable(parameters.get(WHERE)).map(values -> selector(values.get(0)));
+    }
+
+    private static Selector selector(String text) {
+        try {
+            return Selector.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException("'" + WHERE + "': " + e.getMessage());
+        }
     }
 
     /** Names of members that are to get a file. */

@@ -41,7 +41,9 @@ final class SendRoutes extends AllDirectives {
         long limit = parameters.containsKey(LIMIT)
                 ? RequestBody.rate(LIMIT, parameters.get(LIMIT).get(0))
                 : 0;
-        SendOptions toAll = SendOptions.defaults().withLimit(limit);
+        SendOptions limited = SendOptions.defaults().withLimit(limit);
+        SendOptions toAll =
+                RequestBody.selector(parameters).map(limited::withSelector).orElse(limited);
         SendOptions options = parameters.containsKey(TO)
                 ? toAll.withReceivers(
                         RequestBody.receivers(List.of(parameters.get(TO).get(0).split(",", -1))))

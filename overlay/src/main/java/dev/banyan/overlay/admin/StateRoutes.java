@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -35,8 +36,10 @@ final class StateRoutes extends AllDirectives {
                 backend.roundTrips().exceptionally(failure -> new TreeMap<>());
         return onSuccess(roundTrips, found -> {
             Instant now = Instant.now();
+            Set<String> labelled = backend.membersWithKnownLabels();
             List<MemberLine> members = backend.groupMembers().stream()
-                    .map(member -> MemberLine.of(member, now, found.get(member.name())))
+                    .map(member ->
+                            MemberLine.of(member, now, found.get(member.name()), labelled.contains(member.name())))
                     .toList();
             return complete(Answers.json(StatusCodes.OK, Map.of("members", members)));
         });

@@ -77,6 +77,7 @@ final class TopicRoutes extends AllDirectives {
         if (parameters.containsKey(TO)) {
             options = options.withReceivers(List.of(value(parameters, TO, "").split(",", -1)));
         }
+        options = RequestBody.selector(parameters).map(options::withSelector).orElse(options);
         Flow<byte[], Receipt, NotUsed> publisher = backend.publish(topic, options);
         AtomicLong published = new AtomicLong();
         Flow<Message, Message, NotUsed> flow = streams.messages(this::checked)

@@ -2,7 +2,6 @@ package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.admin.AnswersReport;
 import java.time.Duration;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,12 +32,8 @@ public final class AskCommand implements Runnable {
             description = "Wait so long for answers, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
-    @Option(
-            names = "--to",
-            paramLabel = "NAME",
-            split = ",",
-            description = "Ask only these members. A label such as role=web stands for all that have it.")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
@@ -52,7 +47,8 @@ public final class AskCommand implements Runnable {
 
     @Override
     public void run() {
-        AnswersReport report = node.client().ask(topic, text, within, to);
+        AdminClient client = node.client();
+        AnswersReport report = client.ask(topic, text, within, targets.members(console, client));
         if (json) {
             console.printJson(report);
         } else {

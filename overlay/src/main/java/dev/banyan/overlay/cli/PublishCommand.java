@@ -49,13 +49,8 @@ public final class PublishCommand implements Runnable {
                             + " printed for each (default: ${DEFAULT-VALUE}).")
     private Acknowledgement ack = Acknowledgement.sent;
 
-    @Option(
-            names = "--to",
-            paramLabel = "NAME",
-            split = ",",
-            description =
-                    "Only subscribers at these members get the messages. A label such as role=web stands for all that have it.")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(names = "--json", description = "With --ack all: print one JSON object per message.")
     private boolean json;
@@ -80,10 +75,18 @@ public final class PublishCommand implements Runnable {
             throw new CommandFailedException(
                     "cannot read " + path + " (--file): there is no such file, or it is not readable");
         }
+        AdminClient client = node.client();
+        // Prints who matches now. The node gets the options as typed, so that it follows members that join or change
+        // labels.
+        targets.members(console, client);
+        List<String> to = targets.to();
         long published = MessageSocket.send(
-                node.client(),
+                client,
                 TopicPath.of(topic, "publish"),
-                "ack=" + ack.name() + (to.isEmpty() ? "" : "&to=" + TopicPath.encoded(String.join(",", to))),
+                "ack=" + ack.name() + (to.isEmpty() ? "" : "&to=" + TopicPath.encoded(String.join(",", to)))
+                        + targets.where()
+                                .map(where -> "&where=" + TopicPath.encoded(where.toString()))
+                                .orElse(""),
                 path == null ? Lines.of(stdin) : whole(path),
                 this::published,
                 "publishing ended");

@@ -74,14 +74,8 @@ public final class SendCommand implements Runnable {
                             + " 1.5gbit. 'banyan transfers limit' changes it meanwhile.")
     private @Nullable BitRate limit;
 
-    @Option(
-            names = "--to",
-            paramLabel = "NAME",
-            split = ",",
-            description =
-                    "Only these members get the file; the others keep nothing of it. Without it all members do. A label such as"
-                            + " role=web stands for all that have it now.")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(
             names = "--exclude",
@@ -170,7 +164,12 @@ public final class SendCommand implements Runnable {
         }
         if (name == null) {
             requireNoUrl();
-            return client.send(file.toAbsolutePath().normalize(), Optional.ofNullable(limit), to, directory(), dryRun);
+            return client.send(
+                    file.toAbsolutePath().normalize(),
+                    Optional.ofNullable(limit),
+                    targets.others(console, client),
+                    directory(),
+                    dryRun);
         }
         if (dryRun) {
             throw new ParameterException(spec.commandLine(), "--dry-run is for files and directories, not for stdin");
@@ -179,7 +178,7 @@ public final class SendCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--name must be a plain name, without path, was '" + name + "'");
         }
-        return PipedFile.send(client, stdin, name, Optional.ofNullable(limit), to);
+        return PipedFile.send(client, stdin, name, Optional.ofNullable(limit), targets.others(console, client));
     }
 
     private void tellWithoutOwners(AdminClient client, SendReport sent) {

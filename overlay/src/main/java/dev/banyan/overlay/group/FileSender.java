@@ -2,6 +2,8 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Recipients;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferTracer;
@@ -300,7 +302,9 @@ final class FileSender {
                 .toList();
         if (others.isEmpty() && options.receivers().stream().anyMatch(receiver -> receiver.indexOf('=') >= 0)) {
             throw new OverlayException("cannot send " + fileName + ": no other member than "
-                    + host.self().name() + ", which sends it, has the label " + String.join(",", options.receivers()));
+                    + host.self().name() + ", which sends it, "
+                    + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
+                    + Recipients.describe(options.receivers()));
         }
         if (others.isEmpty()) {
             throw new OverlayException("cannot send " + fileName + " to "

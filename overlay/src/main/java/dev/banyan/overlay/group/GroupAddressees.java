@@ -13,12 +13,8 @@ import java.util.function.Supplier;
  * @param members the names of all members that this one knows now
  */
 record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements Addressees {
-    /**
-     * The names, with those of all members that have a label in its place.
-     *
-     * @throws OverlayException if one of them stands for no member
-     */
-    List<String> named(List<String> namesAndLabels) {
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
             return List.of();
         }
@@ -29,11 +25,6 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
             }
         }
         return labels.named(namesAndLabels);
-    }
-
-    @Override
-    public void require(List<String> namesAndLabels) {
-        named(namesAndLabels);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.SendOptions;
@@ -49,6 +50,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -145,7 +147,17 @@ public final class GroupMember implements Group {
 
     /** What this member says of itself from now on, in place of the labels of its settings. */
     public void relabel(SortedMap<String, String> changed) {
-        labels.replace(changed);
+        labels.write(changed);
+    }
+
+    /** The live members whose labels this node has received. */
+    public Set<String> membersWithKnownLabels() {
+        return labels.known().keySet();
+    }
+
+    /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */
+    public List<String> resolve(List<String> receivers) {
+        return addressees.named(receivers);
     }
 
     private List<String> memberNames() {

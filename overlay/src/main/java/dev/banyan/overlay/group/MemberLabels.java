@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.MemberValue;
-import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.state.Tables;
@@ -9,6 +9,7 @@ import dev.banyan.tree.config.Section;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,22 +55,11 @@ final class MemberLabels {
         return String.join("\n", lines);
     }
 
+    /** Replaces this member's labels. An empty set is written too: a selector with {@code !=} must tell "none" from "not received yet". */
     void write(SortedMap<String, String> labels) {
-        if (!labels.isEmpty()) {
-            String written = written(labels);
-            own = Set.copyOf(written.lines().toList());
-            table.put(written);
-        }
-    }
-
-    /** In place of those written before; perhaps none. */
-    void replace(SortedMap<String, String> labels) {
-        if (labels.isEmpty()) {
-            own = Set.of();
-            table.remove();
-        } else {
-            write(labels);
-        }
+        String written = written(labels);
+        own = Set.copyOf(written.lines().toList());
+        table.put(written);
     }
 
     /** Whether this member has that label, written as {@code role=web}. */
@@ -93,36 +83,15 @@ final class MemberLabels {
         return labels;
     }
 
-    /**
-     * Names of members, with the names of all that have a label in the place of {@code role=web}.
-     *
-     * @throws OverlayException if no member has one of the labels
-     */
-    List<String> named(List<String> namesAndLabels) {
-        List<String> names = new ArrayList<>();
-        for (String text : namesAndLabels) {
-            if (text.indexOf('=') < 0) {
-                names.add(text);
-            } else {
-                names.addAll(having(text));
-            }
-        }
-        return names.stream().distinct().toList();
+    /** By member, the labels of the live members whose labels have arrived. */
+    SortedMap<String, Map<String, String>> known() {
+        SortedMap<String, Map<String, String>> known = new TreeMap<>();
+        table.all().stream().filter(MemberValue::alive).forEach(written -> known.put(written.member(), read(written)));
+        return known;
     }
 
-    private List<String> having(String label) {
-        int end = label.indexOf('=');
-        String name = label.substring(0, end);
-        String value = label.substring(end + 1);
-        List<String> members = table.all().stream()
-                .filter(MemberValue::alive)
-                .filter(written -> value.equals(read(written).get(name)))
-                .map(MemberValue::member)
-                .toList();
-        if (members.isEmpty()) {
-            throw new OverlayException(
-                    "no member has the label " + label + " (banyan.labels); 'banyan members' prints those there are");
-        }
-        return members;
+    /** See {@link Recipients#resolve}. */
+    List<String> named(List<String> receivers) {
+        return Recipients.resolve(receivers, known());
     }
 }

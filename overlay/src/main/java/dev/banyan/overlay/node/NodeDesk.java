@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -277,6 +278,12 @@ final class NodeDesk implements AdminBackend {
             if (others.isEmpty()) {
                 throw new OverlayException("this node knows no other member of its group");
             }
+            if (!to.receivers().isEmpty()) {
+                others.retainAll(group.resolve(to.receivers()));
+            }
+            if (others.isEmpty()) {
+                return to; // Only this node matches; the transfer is refused with that cause.
+            }
             Collections.shuffle(others);
             return to.withReceivers(others.subList(0, Math.min(members, others.size())));
         });
@@ -333,6 +340,11 @@ final class NodeDesk implements AdminBackend {
                         .map(t -> new TopicReport(
                                 t.topic(), t.publishers(), t.subscribers(), t.messages(), t.behindBytes()))
                         .toList());
+    }
+
+    @Override
+    public Set<String> membersWithKnownLabels() {
+        return group.membersWithKnownLabels();
     }
 
     @Override

@@ -33,7 +33,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final Ack ack;
-    private final List<String> receivers;
+    private final PublisherRecipients receivers;
     private final Duration timeout;
     private final Executor callbacks;
     private final Audience audience;
@@ -53,11 +53,11 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PublisherId id;
 
     LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
-        wiring.addressees().require(options.receivers());
         this.wiring = wiring;
         this.codec = codec;
         this.ack = options.ack();
-        this.receivers = options.receivers();
+        this.receivers = new PublisherRecipients(
+                options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
         this.callbacks = new InOrder(wiring.runtime().callbacks());
         this.audience = new Audience(wiring.topic(), wiring.runtime().timer(), callbacks);
@@ -165,7 +165,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private OutgoingMessage encode(T value, Headers headers) {
-        return OutgoingMessage.of(wiring, codec, value, Address.add(headers, receivers));
+        return OutgoingMessage.of(wiring, codec, value, Address.add(headers, receivers.now()));
     }
 
     /**

@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -318,6 +320,11 @@ final class FakeBackend implements AdminBackend {
     @Override
     public CompletionStage<List<TopicReport>> topics() {
         return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
+    }
+
+    @Override
+    public Set<String> membersWithKnownLabels() {
+        return groupMembers().stream().map(MemberInfo::name).collect(Collectors.toSet());
     }
 
     @Override

@@ -182,6 +182,43 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    void aSubscriberGetsOnlyMessagesWhoseSelectorItMatches() {
+        awaitLabels();
+        TestConsole reader = new TestConsole();
+        CompletableFuture<Integer> reading =
+                CompletableFuture.supplyAsync(() -> subscribe(reader, "selected", "--count", "1"), THREADS);
+        await().until(() -> reader.err().contains("subscribed to selected"));
+        TestConsole writer = new TestConsole();
+        for (String where : List.of("zone!=south", "zone=south,rack!=1")) {
+            assertThat(publish(writer, where + "\n", "selected", "--ack", "all", "--where", where))
+                    .as(writer.err())
+                    .isEqualTo(ExitCode.OK);
+        }
+        assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.OK);
+        assertThat(reader.out()).isEqualTo("zone=south,rack!=1\n");
+        assertThat(writer.err())
+                .contains("selected 1 member: a", "selected 1 member: b", "no member has a label named 'rack'");
+    }
+
+    @Test
+    void aSendNamesItsChoiceAndNeverWidensAnEmptyOneToAll() throws IOException {
+        awaitLabels();
+        String file = Files.writeString(directory.resolve("targeted"), "x").toString();
+        String node = config("a").toString();
+        TestConsole console = new TestConsole();
+        assertThat(console.run("send", file, "--node", node, "--where", "zone=east"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(console.run("send", file, "--node", node, "--where", "zone=north"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(console.run("send", file, "--node", node, "--where", "")).isEqualTo(ExitCode.USAGE);
+        assertThat(console.run("send", file, "--node", node, "--to", ",")).isEqualTo(ExitCode.USAGE);
+        assertThat(received().resolve("targeted")).doesNotExist();
+        assertThat(console.run("send", file, "--node", node, "--where", "zone!=east"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(console.err()).contains("no member matches zone=east", "only a matches", "selected 1 member: b");
+    }
+
+    @Test
     void publishingToNobodyFailsAndNamesWhatStandsForNoMember() {
         TestConsole writer = new TestConsole();
         assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);

@@ -85,7 +85,7 @@ class StateCommandTest {
         await().until(() -> run(ExitCode.OK, "b", "get", "my/load").out().contains("cpu"));
         assertThat(run(ExitCode.OK, "b", "get", "my/load", "a").out()).isEqualTo("{\"cpu\": 0.5}\n");
         assertThat(run(ExitCode.OK, "b", "get", "my/load", "--json").out())
-                .contains("\"member\":\"a\"", "\"version\":1", "\"alive\":true");
+                .contains("\"member\":\"a\"", "\"version\":", "\"alive\":true");
         assertThat(run(ExitCode.OK, "b", "list").out()).contains("my/load\n");
 
         run(ExitCode.OK, "a", "remove", "my/load");

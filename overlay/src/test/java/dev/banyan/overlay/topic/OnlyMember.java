@@ -7,7 +7,9 @@ final class OnlyMember implements Addressees {
     static final Addressees A = new OnlyMember();
 
     @Override
-    public void require(List<String> namesAndLabels) {}
+    public List<String> named(List<String> namesAndLabels) {
+        return namesAndLabels;
+    }
 
     @Override
     public boolean isThisMember(String nameOrLabel) {

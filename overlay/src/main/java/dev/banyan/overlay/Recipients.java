@@ -1,0 +1,67 @@
+package dev.banyan.overlay;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Resolves names, labels and a selector to member names. Only names travel, so nodes of every version agree on who is meant. */
+public final class Recipients {
+    private Recipients() {}
+
+    /**
+     * The members that have one of the names or labels, and that match the selector if there is one.
+     *
+     * @param receivers names and labels, perhaps {@link Selector#restrict restricted}
+     * @param labels by member, of the live members whose labels are known
+     * @return empty, which means all members, only if {@code receivers} is empty
+     * @throws OverlayException if no member has one of the labels, or none matches the selector
+     */
+    public static List<String> resolve(List<String> receivers, SortedMap<String, Map<String, String>> labels) {
+        List<String> listed = Selector.namesAndLabels(receivers);
+        List<String> names = new ArrayList<>();
+        for (String entry : listed) {
+            names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : having(entry, labels));
+        }
+        Optional<Selector> selector = Selector.in(receivers);
+        if (selector.isEmpty()) {
+            return names.stream().distinct().toList();
+        }
+        List<String> matching = labels.entrySet().stream()
+                .filter(member -> listed.isEmpty() || names.contains(member.getKey()))
+                .filter(member -> selector.get().matches(member.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (matching.isEmpty()) {
+            throw new OverlayException(
+                    "no member matches " + describe(receivers) + "; 'banyan members' lists the labels (banyan.labels)");
+        }
+        return matching;
+    }
+
+    /** For messages, as in {@code stage=test among web-1,role=db}. */
+    public static String describe(List<String> receivers) {
+        String listed = String.join(",", Selector.namesAndLabels(receivers));
+        return Selector.in(receivers)
+                .map(selector -> selector + (listed.isEmpty() ? "" : " among " + listed))
+                .orElse(listed);
+    }
+
+    private static List<String> having(String label, SortedMap<String, Map<String, String>> labels) {
+        int end = label.indexOf('=');
+        String name = label.substring(0, end);
+        String value = label.substring(end + 1);
+        List<String> members = labels.entrySet().stream()
+                .filter(member -> value.equals(member.getValue().get(name)))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (members.isEmpty()) {
+            throw new OverlayException("no member has the label " + label + " (banyan.labels); "
+                    + (name.endsWith("!")
+                            ? "to exclude members, use --where " + label
+                            : "'banyan members' lists the labels"));
+        }
+        return members;
+    }
+}

@@ -1,0 +1,144 @@
+package dev.banyan.overlay;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Conditions on the labels of a member ({@code banyan.labels}), all of which must hold: {@code stage=test,role!=db}. As in Kubernetes,
+ * {@code role!=db} also holds for a member without a label named {@code role}. Immutable.
+ *
+ * <p>The sending node resolves a selector to member names. It never selects a member whose labels it has not received.
+ *
+ * @see SendOptions#withSelector
+ * @see PublisherOptions#withSelector
+ * @see Questions#ask(Object, java.time.Duration, Selector)
+ */
+public final class Selector {
+    /** A label has exactly one '=' and a member name has none, so an entry with this prefix and a condition is neither. */
+    private static final String ENTRY_PREFIX = "where=";
+
+    private static final Pattern CONDITION = Pattern.compile("([^=\\p{Cntrl}]+?)(!=|==?)([^=\\p{Cntrl}]+)");
+
+    private record Condition(String name, boolean equal, String value) {
+        boolean holds(Map<String, String> labels) {
+            return value.equals(labels.get(name)) == equal;
+        }
+
+        @Override
+        public String toString() {
+            return name + (equal ? "=" : "!=") + value;
+        }
+    }
+
+    private final List<Condition> conditions;
+
+    private Selector(List<Condition> conditions) {
+        this.conditions = List.copyOf(conditions);
+    }
+
+    /**
+     * Parses comma-separated conditions of the form {@code name=value} or {@code name!=value}. Spaces around names and values are ignored.
+     *
+     * @throws IllegalArgumentException if a condition is empty or malformed, or two require different values of one label
+     */
+    public static Selector parse(String text) {
+        List<Condition> conditions = new ArrayList<>();
+        for (String part : text.split(",", -1)) {
+            Condition next = condition(part.strip(), text);
+            for (Condition earlier : conditions) {
+                if (earlier.equal && next.equal && earlier.name.equals(next.name) && !earlier.equals(next)) {
+                    throw new IllegalArgumentException("no member can match both " + earlier + " and " + next
+                            + "; to select either, list them as receivers (--to " + earlier + "," + next + ")");
+                }
+            }
+            conditions.add(next);
+        }
+        return new Selector(conditions);
+    }
+
+    private static Condition condition(String part, String text) {
+        Matcher form = CONDITION.matcher(part);
+        if (!form.matches() || form.group(1).strip().endsWith("!")) {
+            throw new IllegalArgumentException("invalid condition '" + part + "' in the selector '" + text
+                    + "'; write NAME=VALUE or NAME!=VALUE, such as stage=test,role!=db");
+        }
+        return new Condition(
+                form.group(1).strip(),
+                !form.group(2).equals("!="),
+                form.group(3).strip());
+    }
+
+    /** Whether a member with these labels meets every condition. */
+    public boolean matches(Map<String, String> labels) {
+        return conditions.stream().allMatch(condition -> condition.holds(labels));
+    }
+
+    /** The names of the labels that the conditions test, each once. */
+    public List<String> labelNames() {
+        return conditions.stream().map(Condition::name).distinct().toList();
+    }
+
+    /**
+     * Restricts a list of receivers to the members that match, in place of any selector that it has. The result has one entry for each
+     * condition, such as {@code where=role!=db}, and is valid wherever names and labels are.
+     *
+     * @param receivers names and labels; empty for all members
+     */
+    public List<String> restrict(Collection<String> receivers) {
+        return Stream.concat(
+                        namesAndLabels(receivers).stream(),
+                        conditions.stream().map(condition -> ENTRY_PREFIX + condition))
+                .toList();
+    }
+
+    /** The selector that {@link #restrict} added to a list of receivers; empty if there is none. */
+    public static Optional<Selector> in(Collection<String> receivers) {
+        String text = receivers.stream()
+                .filter(Selector::isCondition)
+                .map(entry -> entry.substring(ENTRY_PREFIX.length()))
+                .collect(Collectors.joining(","));
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** A list of receivers without its selector. */
+    public static List<String> namesAndLabels(Collection<String> receivers) {
+        return receivers.stream().filter(entry -> !isCondition(entry)).toList();
+    }
+
+    /** Replaces the names and labels of a list of receivers, and keeps its selector. */
+    static List<String> replaceNames(List<String> receivers, Collection<String> names) {
+        return Stream.concat(names.stream(), receivers.stream().filter(Selector::isCondition))
+                .toList();
+    }
+
+    private static boolean isCondition(String entry) {
+        return entry.startsWith(ENTRY_PREFIX) && entry.indexOf('=', ENTRY_PREFIX.length()) >= 0;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Selector selector && conditions.equals(selector.conditions);
+    }
+
+    @Override
+    public int hashCode() {
+        return conditions.hashCode();
+    }
+
+    /** The form that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return conditions.stream().map(Condition::toString).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,68 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The entries of the {@link Address} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
+ * because older nodes deliver a message that matches any one entry. Any thread.
+ */
+final class PublisherRecipients {
+    /** How long resolved names are reused: resolving reads the labels of all members. */
+    private static final long REFRESH_NANOS = 1_000_000_000L;
+
+    /** Neither a name nor a label. An empty list would address everybody. */
+    private static final List<String> NOBODY = List.of("=");
+
+    private record Resolved(List<String> names, long atNanos) {}
+
+    private final List<String> receivers;
+    private final boolean hasSelector;
+    private final Addressees addressees;
+    private final LongSupplier nanoClock;
+    private volatile Resolved resolved;
+
+    /** @throws OverlayException if a name, a label or the selector matches no member */
+    PublisherRecipients(List<String> receivers, Addressees addressees, LongSupplier nanoClock) {
+        this.receivers = receivers;
+        this.hasSelector = Selector.in(receivers).isPresent();
+        this.addressees = addressees;
+        this.nanoClock = nanoClock;
+        this.resolved = new Resolved(addressees.named(receivers), nanoClock.getAsLong());
+    }
+
+    /** The entries for a message that is published now; empty for all members. */
+    List<String> now() {
+        if (!hasSelector) {
+            return receivers;
+        }
+        long nowNanos = nanoClock.getAsLong();
+        if (nowNanos - resolved.atNanos() >= REFRESH_NANOS) {
+            resolved = new Resolved(resolve(), nowNanos);
+        }
+        return resolved.names();
+    }
+
+    /** Each listed name or label is resolved alone, so that one that has gone does not stop the messages for the others. */
+    private List<String> resolve() {
+        List<String> listed = Selector.namesAndLabels(receivers);
+        Selector selector = Selector.in(receivers).orElseThrow();
+        List<String> names = listed.isEmpty()
+                ? matching(receivers)
+                : listed.stream()
+                        .flatMap(entry -> matching(selector.restrict(List.of(entry))).stream())
+                        .distinct()
+                        .toList();
+        return names.isEmpty() ? NOBODY : names;
+    }
+
+    private List<String> matching(List<String> some) {
+        try {
+            return addressees.named(some);
+        } catch (OverlayException noMatch) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.banyan.overlay.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.Headers;
+import dev.banyan.overlay.Recipients;
+import dev.banyan.overlay.Selector;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PublisherRecipientsTest implements Addressees {
+    private final SortedMap<String, Map<String, String>> labels = new TreeMap<>(
+            Map.of("b", Map.of("stage", "test", "role", "web"), "c", Map.of("stage", "test", "role", "db")));
+    private long nowNanos;
+
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
+        return Recipients.resolve(namesAndLabels, labels);
+    }
+
+    @Override
+    public boolean isThisMember(String nameOrLabel) {
+        return false;
+    }
+
+    private PublisherRecipients publisher(String selector, String... listed) {
+        return new PublisherRecipients(Selector.parse(selector).restrict(List.of(listed)), this, () -> nowNanos);
+    }
+
+    @Test
+    void aSelectorTravelsAsNamesThatFollowTheLabels() {
+        PublisherRecipients recipients = publisher("stage=test", "role=web", "role=db");
+        assertThat(recipients.now()).containsExactly("b", "c");
+        labels.put("c", Map.of("stage", "live"));
+        labels.put("d", Map.of("stage", "test", "role", "web"));
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        assertThat(recipients.now()).containsExactly("b", "d");
+    }
+
+    @Test
+    void nobodyDeliversAMessageOnceNoMemberMatches() {
+        PublisherRecipients recipients = publisher("role=web");
+        labels.clear();
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        assertThat(Address.open(Address.add(Headers.NONE, recipients.now()), OnlyMember.A))
+                .isEmpty();
+    }
+}
