@@ -89,40 +89,42 @@ final class FileSender {
         this.spool = new Spool(host.settings().spool(), host.settings().chunkBytesMax());
     }
 
+    /** Sends a file or a directory under its own name. */
     Transfer send(Path file, SendOptions options) {
+        Path name = file.toAbsolutePath().normalize().getFileName();
+        if (name == null) {
+            throw new OverlayException("cannot send " + file + ": it has no name; give it one with --name");
+        }
+        return send(file, name.toString(), options);
+    }
+
+    /** Sends a file or a directory that the recipients store as {@code fileName}. */
+    Transfer send(Path file, String fileName, SendOptions options) {
         requireMember(file.toString());
         Takers takers = takers(file.toString(), options);
         try {
+            TransferHeader.requireFileName(fileName);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException("cannot send " + file + ": " + e.getMessage(), e);
+        }
+        try {
             if (Files.isDirectory(file)) {
-                return sendDirectory(file, takers, options);
-            }
-            Path fileName = file.getFileName();
-            if (fileName == null) {
-                throw new OverlayException("cannot send " + file + ": it is no file");
+                return sendDirectory(file, fileName, takers, options);
             }
             SourceFile source = SourceFile.open(file, FileOpener.SYSTEM);
-            return begin(fileName.toString(), source, source.traits(), Optional.empty(), takers, options);
+            return begin(fileName, source, source.traits(), Optional.empty(), takers, options);
         } catch (StoreException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private Transfer sendDirectory(Path directory, Takers takers, SendOptions options) throws StoreException {
-        Path name = directory.toAbsolutePath().normalize().getFileName();
-        if (name == null) {
-            throw new OverlayException(
-                    "cannot send " + directory + ": the others could give it no name; send what is in it");
-        }
+    private Transfer sendDirectory(Path directory, String name, Takers takers, SendOptions options)
+            throws StoreException {
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
-                directory,
-                how.exclude(),
-                how.include(),
-                how.withOwners(),
-                how.keepVersions(),
-                spool.file(name.toString()));
-        OutgoingTransfer transfer = begin(
-                name.toString(), sent.content(), FileTraits.UNKNOWN, Optional.of(sent.release()), takers, options);
+                directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
+        OutgoingTransfer transfer =
+                begin(name, sent.content(), FileTraits.UNKNOWN, Optional.of(sent.release()), takers, options);
         transfer.note(sent.notes());
         return transfer;
     }
