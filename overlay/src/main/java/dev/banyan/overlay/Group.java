@@ -61,6 +61,16 @@ public interface Group {
     Transfer send(Path file, SendOptions options);
 
     /**
+     * Sends a file or a directory under another name; otherwise as {@link #send(Path, SendOptions)}.
+     *
+     * @param name under which the recipients store it; a plain name, at most 255 bytes of UTF-8
+     * @throws OverlayException if it cannot be read, or the name is invalid
+     */
+    default Transfer send(Path file, String name, SendOptions options) {
+        throw new UnsupportedOperationException("this group cannot rename what it sends");
+    }
+
+    /**
      * Sends what a stream brings, of any length, as a file. It leaves while the rest still comes, and is written to a file of
      * {@code banyan.bulk.spool.directory} for those that take it later. If the stream fails, its transfer does too, and no member gets a file.
      * With the first chunk of the stream this node stops what it still sends under the same name, so members that lack that file then get

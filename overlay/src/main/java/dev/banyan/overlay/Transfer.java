@@ -11,7 +11,7 @@ public interface Transfer {
     /** Names the transfer, cluster-wide. */
     String id();
 
-    /** Says which parts of a directory this node does not send, in sentences for people; empty if it sends all. */
+    /** Warnings about what is sent, such as links that will not resolve or metadata that is dropped; empty if there are none. */
     default List<String> notes() {
         return List.of();
     }

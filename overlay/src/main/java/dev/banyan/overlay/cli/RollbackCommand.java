@@ -1,6 +1,5 @@
 package dev.banyan.overlay.cli;
 
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,12 +28,8 @@ public final class RollbackCommand implements Runnable {
             description = "Back or forth to this version: its first digits, as 'banyan releases' prints them.")
     private @Nullable String version;
 
-    @Option(
-            names = "--to",
-            paramLabel = "NAME",
-            split = ",",
-            description = "Only these members, or labels such as role=web. Without it all members do.")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(
             names = "--wait",
@@ -63,6 +58,6 @@ public final class RollbackCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         new SentReport(console, signals, node, wait, json)
-                .follow(client, client.rollback(name, Optional.ofNullable(version), to));
+                .follow(client, client.rollback(name, Optional.ofNullable(version), targets.others(console, client)));
     }
 }

@@ -337,6 +337,10 @@ final class GroupLife {
         return sender.send(file, options);
     }
 
+    Transfer send(Path file, String name, SendOptions options) {
+        return sender.send(file, name, options);
+    }
+
     /** As {@link FileSender#sendBack}. */
     Transfer sendBack(String directory, String version, Releases.Here here, SendOptions options) {
         return sender.sendBack(directory, version, here, options);
