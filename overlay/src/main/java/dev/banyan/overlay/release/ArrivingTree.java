@@ -29,13 +29,16 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that comes in. Until all of its table is there, everything is written to the stream file, each chunk at its place. From then on the contents go into
- * the files that they belong to.
+ * A directory that comes in. Until all of its table is there, everything is written to the stream file, each chunk at its place. Then the contents are moved
+ * into their files, and later chunks go there directly, so a release needs its size on disk once.
  *
  * <p>No link is made before the last byte has come, and every directory is made here, so nothing is written elsewhere.
  */
 final class ArrivingTree implements DirectoryCopy {
     private static final int PART_BYTES = 1 << 20;
+    /** Contents that are on disk twice while they are moved, or a single chunk. */
+    private static final int MOVE_BYTES = 1 << 20;
+
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final TransferHeader header;
@@ -57,6 +60,9 @@ final class ArrivingTree implements DirectoryCopy {
     private final BitSet inFiles = new BitSet();
 
     private @Nullable TreeIndex index;
+    /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
+    private @Nullable IOException moveFailure;
+
     private @Nullable ChunkFile landed;
     /** It was given up, and what came of it is gone, or some of it. */
     private boolean removed;
@@ -114,6 +120,7 @@ final class ArrivingTree implements DirectoryCopy {
         boolean mayPlace = false;
         lock.readLock().lock();
         try {
+            requireIntact();
             TreeIndex known = index;
             if (known != null) {
                 place(known, position, bytes);
@@ -143,8 +150,20 @@ final class ArrivingTree implements DirectoryCopy {
 
     /** Once the table is right, what has come of the contents goes to its place. */
     private void placeIfPossible() throws IOException {
+        requireIntact();
         if (index == null && hasWholeTable() && isTableRight()) {
-            index = placed();
+            try {
+                index = placed();
+            } catch (IOException e) {
+                moveFailure = e;
+                throw e;
+            }
+        }
+    }
+
+    private void requireIntact() throws IOException {
+        if (moveFailure != null) {
+            throw moveFailure;
         }
     }
 
@@ -153,18 +172,34 @@ final class ArrivingTree implements DirectoryCopy {
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
         new Skeleton(holder, known).make();
         if (isNew) {
-            ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(header.chunkBytes(), header.chunkBytes());
-            try {
-                for (int next = inStream.nextSetBit(0); next >= 0; next = inStream.nextSetBit(next + 1)) {
-                    chunk.clear();
-                    stream.read(header.chunkOffset(next), header.chunkLength(next), chunk);
-                    place(known, header.chunkOffset(next), chunk);
-                }
-            } finally {
-                chunk.release();
-            }
+            moveContents(known);
         }
+        stream.truncate(release.tableBytes());
         return known;
+    }
+
+    /**
+     * Works from the end and shortens the stream file on the way. In an update it holds nearly the whole release by now: the chunks of the
+     * previous version are reused before the table, which has changed, arrives.
+     */
+    private void moveContents(TreeIndex known) throws IOException {
+        int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
+        ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(header.chunkBytes(), header.chunkBytes());
+        try {
+            for (int last = inStream.length() - 1; last >= 0; ) {
+                int first = Math.max(0, last + 1 - step);
+                for (int next = first; next <= last; next++) {
+                    if (inStream.get(next)) {
+                        stream.read(header.chunkOffset(next), header.chunkLength(next), chunk.clear());
+                        place(known, header.chunkOffset(next), chunk);
+                    }
+                }
+                stream.truncate(Math.max(release.tableBytes(), header.chunkOffset(first)));
+                last = inStream.previousSetBit(first - 1);
+            }
+        } finally {
+            chunk.release();
+        }
     }
 
     private boolean isTableRight() throws IOException {
@@ -229,6 +264,7 @@ final class ArrivingTree implements DirectoryCopy {
     public void read(long position, int length, ByteBuf into) throws IOException {
         lock.readLock().lock();
         try {
+            requireIntact();
             ChunkFile whole = landed;
             TreeIndex known = index;
             if (whole != null) {

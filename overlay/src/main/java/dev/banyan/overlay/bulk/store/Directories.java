@@ -47,6 +47,11 @@ public interface Directories {
     /** The version that has the name now, as the stream it came in; empty if none has it. */
     Optional<SourceContent> former(Path target) throws IOException;
 
+    /** The failure to report when a directory does not fit; may add what takes the space. */
+    default StoreException diskFull(Path target, long neededBytes, StoreException failure) {
+        return failure;
+    }
+
     /**
      * Takes a directory, or goes on with one.
      *

@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class ReceiveStore implements ChunkFile {
     /** There was a file of this very name at the beginning. */
     private final boolean replaces;
 
+    private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
     private volatile boolean hasRoom;
     private volatile boolean renamed;
     /** The file once it has its name: from then on it must not be given to others if somebody has changed it. */
@@ -210,9 +212,11 @@ public final class ReceiveStore implements ChunkFile {
                     opener);
             // Nobody knows how much a stream needs.
             store.hasRoom |= header.isStream();
+            store.explain = failure -> explained(failure, directory, header, directories);
             return store;
         } catch (IOException e) {
-            StoreException failure = StoreException.of("prepare", name.part(), e);
+            StoreException failure =
+                    explained(StoreException.of("prepare", name.part(), e), directory, header, directories);
             if (takeover.earlier().isPresent()) {
                 // Worth more than the room it takes: a later start goes on with it.
                 takeover.close();
@@ -226,6 +230,13 @@ public final class ReceiveStore implements ChunkFile {
             }
             throw part.closing(failure);
         }
+    }
+
+    private static StoreException explained(
+            StoreException failure, Path directory, TransferHeader header, Directories directories) {
+        return failure.kind() == Kind.DISK_FULL && header.release().isPresent()
+                ? directories.diskFull(directory.resolve(header.fileName()), header.fileBytes(), failure)
+                : failure;
     }
 
     /** What has the name already, if it can be compared with what is sent. */
@@ -319,14 +330,14 @@ public final class ReceiveStore implements ChunkFile {
     public void write(long position, ByteBuf bytes) throws StoreException {
         checkRange(position, bytes.readableBytes());
         Path directory = target.getParent();
-        if (!hasRoom && directory != null) {
-            checkSpace(directory, String.valueOf(target.getFileName()), sizeBytes);
-            hasRoom = true;
-        }
         try {
+            if (!hasRoom && directory != null) {
+                checkSpace(directory, String.valueOf(target.getFileName()), sizeBytes);
+                hasRoom = true;
+            }
             content.write(position, bytes);
         } catch (IOException e) {
-            throw StoreException.of("write", temporary, e);
+            throw explain.apply(StoreException.of("write", temporary, e));
         }
     }
 
@@ -382,7 +393,7 @@ public final class ReceiveStore implements ChunkFile {
             }
             syncDirectory();
         } catch (IOException e) {
-            throw StoreException.of("finish", target, e);
+            throw explain.apply(StoreException.of("finish", target, e));
         }
         // What was replaced takes room for as long as it is open.
         closeStanding();

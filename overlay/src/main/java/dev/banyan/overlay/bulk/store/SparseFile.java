@@ -52,6 +52,12 @@ public final class SparseFile implements CopyContent {
         }
     }
 
+    /** Frees the space behind the first {@code bytes} bytes. No other call may run at the same time. */
+    public void truncate(long bytes) throws IOException {
+        channel.truncate(bytes);
+        writtenBytes.accumulateAndGet(bytes, Math::min);
+    }
+
     /** Writes all readable bytes at {@code position}; the indices of {@code bytes} stay as they are. */
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {

@@ -1,11 +1,14 @@
 package dev.banyan.overlay.bulk.store;
 
+import dev.banyan.overlay.bulk.transfer.Texts;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** File work of one transfer that failed; the message says what, with which path, and what to do next. */
 public final class StoreException extends IOException {
     private static final long serialVersionUID = 1L;
+    /** A fault names its path before its cause, and a path can have thousands of characters. */
+    private static final int FAULT_CHARS_MAX = 400;
 
     /** What went wrong, for code that treats some failures differently. */
     public enum Kind {
@@ -47,7 +50,7 @@ public final class StoreException extends IOException {
         if (fault instanceof StoreException known) {
             return known;
         }
-        String text = String.valueOf(fault.getMessage());
+        String text = Texts.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
         if (FullDiskText.isIn(text)) {
             return new StoreException(
                     Kind.DISK_FULL,
