@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,35 @@ import java.util.regex.Pattern;
  * @param isException whether what matches is taken after all
  */
 record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException) {
+    /** A form that other tools accept and that has another meaning here. */
+    private record Mistake(Pattern form, String advice) {
+        Mistake(String regex, String advice) {
+            this(Pattern.compile(regex), advice);
+        }
+    }
+
+    private static final List<Mistake> MISTAKES = List.of(
+            new Mistake("^!?\\.\\.?/", "'./' and '../' match nothing; start with '/' instead"),
+            new Mistake(
+                    "(?<!\\\\)\\\\(\\p{Alnum}|$)|\\p{Alnum}\\\\[.*]",
+                    "'\\' is an escape; separate directories with '/'"),
+            new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
+            new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
+            new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
+            new Mistake("\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
+
+    /** Why a line probably does not match what its author meant; empty if it looks right. */
+    static Optional<String> mistakeIn(String line) {
+        if (line.isBlank()) {
+            return Optional.empty();
+        }
+        return MISTAKES.stream()
+                .filter(mistake -> mistake.form().matcher(line).find())
+                .map(Mistake::advice)
+                .findFirst()
+                .or(() -> of(line).isEmpty() ? Optional.of("malformed, so it matches nothing") : Optional.empty());
+    }
+
     /** @return empty for a line without a pattern, and one that can match nothing */
     static Optional<IgnorePattern> of(String line) {
         String rest = withoutSpacesAtTheEnd(line);
@@ -150,11 +180,8 @@ record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, bool
                 at++;
                 last = next();
             }
-            if (last >= first) {
-                set.append(String.format("\\x%02x-\\x%02x", first, last));
-            } else if (last >= 0) {
-                set.append("&&[^\\x00-\\xff]"); // Nothing is in such a range.
-            }
+            // As in git, a range that runs backwards still matches its first character.
+            set.append(String.format("\\x%02x-\\x%02x", first, Math.max(first, last)));
             return last >= 0;
         }
 

@@ -1,8 +1,7 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IgnoreRules implements TreeScan.Selection {
     static final String FILE = ".banyanignore";
-    private static final long FILE_BYTES_MAX = 1 << 20;
-    private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
+    private static final Charset WINDOWS = Charset.forName("windows-1252");
 
     /** Last line first. */
     private final List<IgnorePattern> patterns;
@@ -28,6 +26,8 @@ final class IgnoreRules implements TreeScan.Selection {
     private final String directory;
     private final @Nullable IgnoreRules outer;
     private final IgnoreRules options;
+    /** Shared by all rules of one scan. */
+    private final Examples doubtful;
 
     private IgnoreRules(
             List<IgnorePattern> patterns,
@@ -39,6 +39,7 @@ final class IgnoreRules implements TreeScan.Selection {
         this.directory = directory;
         this.outer = outer;
         this.options = options == null ? this : options;
+        this.doubtful = options == null ? new Examples() : options.doubtful;
     }
 
     /**
@@ -49,34 +50,44 @@ final class IgnoreRules implements TreeScan.Selection {
      */
     static IgnoreRules of(List<String> exclude, List<String> include) {
         List<IgnorePattern> patterns = new ArrayList<>();
-        exclude.forEach(glob -> IgnorePattern.of(raw(glob)).ifPresent(patterns::add));
-        include.forEach(glob -> IgnorePattern.of("!" + raw(glob)).ifPresent(patterns::add));
-        return new IgnoreRules(patterns, "", null, null);
+        exclude.forEach(glob -> IgnorePattern.of(RawNames.ofText(glob)).ifPresent(patterns::add));
+        include.forEach(glob -> IgnorePattern.of("!" + RawNames.ofText(glob)).ifPresent(patterns::add));
+        IgnoreRules rules = new IgnoreRules(patterns, "", null, null);
+        exclude.forEach(glob -> rules.check("--exclude '" + glob + "'", glob));
+        include.forEach(glob -> rules.check("--include '" + glob + "'", glob));
+        return rules;
     }
 
-    private static String raw(String text) {
-        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    /** Patterns seen so far that probably do not do what their author meant, each with its place and the reason. */
+    Examples doubtful() {
+        return doubtful;
+    }
+
+    private void check(String place, String pattern) {
+        IgnorePattern.mistakeIn(pattern).ifPresent(mistake -> doubtful.add(place + " (" + mistake + ")"));
     }
 
     @Override
     public TreeScan.Selection in(Path entered, String path) throws IOException {
         Path file = entered.resolve(FILE);
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return this;
         }
-        if (Files.size(file) > FILE_BYTES_MAX) {
-            throw new StoreException(
-                    Kind.IO, file + " has " + Files.size(file) + " bytes, at most " + FILE_BYTES_MAX + " are possible");
-        }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-        String lines = text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
         List<IgnorePattern> found = new ArrayList<>();
-        for (String line : lines.split("\n")) {
+        int number = 0;
+        for (String line : IgnoreFile.lines(file)) {
+            number++;
             if (line.startsWith("#")) {
                 continue; // A comment. Options have none.
             }
-            IgnorePattern.of(line.endsWith("\r") ? line.substring(0, line.length() - 1) : line)
-                    .ifPresent(found::add);
+            String place = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
+            check(place, line);
+            IgnorePattern.of(line).ifPresent(found::add);
+            if (!IgnoreFile.isUtf8(line)) {
+                doubtful.add(place + " (not UTF-8, so also read as " + WINDOWS + ")");
+                String text = new String(line.getBytes(StandardCharsets.ISO_8859_1), WINDOWS);
+                IgnorePattern.of(RawNames.ofText(text)).ifPresent(found::add);
+            }
         }
         return new IgnoreRules(found, path, this, options);
     }

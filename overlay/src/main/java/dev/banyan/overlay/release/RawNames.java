@@ -90,6 +90,11 @@ final class RawNames {
         return !HAS_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
     }
 
+    /** The raw form of a text in UTF-8. */
+    static String ofText(String text) {
+        return raw(text.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** How a raw name reads, for messages. */
     static String text(String raw) {
         return new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)

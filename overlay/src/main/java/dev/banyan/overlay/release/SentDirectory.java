@@ -7,7 +7,6 @@ import dev.banyan.overlay.bulk.transfer.Release;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,7 +14,7 @@ import java.util.List;
  *
  * @param content its stream, read from the files as it leaves
  * @param release what receivers must know of it
- * @param notes what of the directory is not sent, in sentences for the person who sends it
+ * @param notes warnings for the person who sends it
  */
 public record SentDirectory(SourceContent content, Release release, List<String> notes) {
     /**
@@ -37,11 +36,13 @@ public record SentDirectory(SourceContent content, Release release, List<String>
             throws StoreException {
         try {
             Path root = directory.toRealPath();
-            TreeScan.Found found = TreeScan.of(root, IgnoreRules.of(exclude, include), withOwners, table);
+            IgnoreRules rules = IgnoreRules.of(exclude, include);
+            TreeScan.Found found = TreeScan.of(root, rules, withOwners, table);
+            List<String> notes = SendWarnings.of(root, directory, table, found, rules);
             TreeContent content = TreeContent.of(root, table, found.contentBytes(), FileOpener.SYSTEM, () -> {});
             Release release =
                     new Release(Release.FORMAT, found.version(), content.tableBytes(), keepVersions, withOwners);
-            return new SentDirectory(content, release, notes(found));
+            return new SentDirectory(content, release, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)
@@ -53,19 +54,5 @@ public record SentDirectory(SourceContent content, Release release, List<String>
             }
             throw failure;
         }
-    }
-
-    private static List<String> notes(TreeScan.Found found) {
-        List<String> notes = new ArrayList<>();
-        if (found.leftOutCount() > 0) {
-            long more = found.leftOutCount() - found.leftOut().size();
-            notes.add("not sent, since they are sockets, pipes or devices: " + String.join(", ", found.leftOut())
-                    + (more > 0 ? " and " + more + " more" : ""));
-        }
-        if (found.specialCount() > 0) {
-            notes.add("not sent: the setuid and setgid bits of " + found.specialCount()
-                    + (found.specialCount() == 1 ? " file" : " files") + "; --owner sends them");
-        }
-        return List.copyOf(notes);
     }
 }

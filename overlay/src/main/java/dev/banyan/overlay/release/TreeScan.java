@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** Writes the table of a directory as it is now. Names are sorted, so the same directory has the same table. */
 final class TreeScan {
     private static final int SPECIAL_BITS = 06000;
-    private static final int LEFT_OUT_MAX = 5;
+    /** Excluded paths that are remembered, to find links to them. */
+    private static final int EXCLUDED_MAX = 10_000;
 
     private final Path root;
-    private final Selection selection;
     private final boolean withOwners;
     private final TableWriter table;
     /** Files that have more names, until all are found. */
@@ -33,8 +33,8 @@ final class TreeScan {
     /** Directories of which something is left out. */
     private final Set<String> partial = new HashSet<>();
 
-    private final List<String> leftOut = new ArrayList<>();
-    private long leftOutCount;
+    private final Set<String> excluded = new HashSet<>();
+    private final Examples devices = new Examples();
     private long specialCount;
     private long contentBytes;
 
@@ -70,15 +70,14 @@ final class TreeScan {
      *
      * @param version SHA-256 of the table
      * @param contentBytes of all files together
-     * @param leftOut first names of sockets, pipes and devices
-     * @param leftOutCount how many there are
-     * @param specialCount files whose bits for other rights were not told
+     * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection did not take
+     * @param devices sockets, pipes and devices, which are not in the table
+     * @param specialCount files whose setuid or setgid bit is not in the table
      */
-    record Found(String version, long contentBytes, List<String> leftOut, long leftOutCount, long specialCount) {}
+    record Found(String version, long contentBytes, Set<String> excluded, Examples devices, long specialCount) {}
 
-    private TreeScan(Path root, Selection selection, boolean withOwners, TableWriter table) {
+    private TreeScan(Path root, boolean withOwners, TableWriter table) {
         this.root = root;
-        this.selection = selection;
         this.withOwners = withOwners;
         this.table = table;
     }
@@ -91,14 +90,13 @@ final class TreeScan {
      */
     static Found of(Path root, Selection selection, boolean withOwners, FileChannel table) throws StoreException {
         TableWriter writer = new TableWriter(table);
-        TreeScan scan = new TreeScan(root, selection, withOwners, writer);
+        TreeScan scan = new TreeScan(root, withOwners, writer);
         try {
             scan.add(root, "", FileFacts.of(root));
             scan.enter(root, "", selection);
             String version = writer.finish();
             scan.requireUnchanged(table, writer.bytes());
-            return new Found(
-                    version, scan.contentBytes, List.copyOf(scan.leftOut), scan.leftOutCount, scan.specialCount);
+            return new Found(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
         } catch (AccessDeniedException e) {
             throw scan.unreadable(e.getFile(), e);
         } catch (NoSuchFileException e) {
@@ -123,7 +121,7 @@ final class TreeScan {
             Path file = directory.resolve(RawNames.toPath(name));
             String below = path.isEmpty() ? name : path + "/" + name;
             if (!rules.takes(below, false) && !rules.takes(below, true)) {
-                partial.add(path); // Not looked at: it may come and go.
+                exclude(path, below); // Not looked at: it may come and go.
                 continue;
             }
             FileFacts facts = FileFacts.of(file);
@@ -134,8 +132,15 @@ final class TreeScan {
                     enter(file, below, rules);
                 }
             } else {
-                partial.add(path);
+                exclude(path, below);
             }
+        }
+    }
+
+    private void exclude(String directory, String path) {
+        partial.add(directory);
+        if (excluded.size() < EXCLUDED_MAX) {
+            excluded.add(path);
         }
     }
 
@@ -154,12 +159,7 @@ final class TreeScan {
                 table.add(entry(TreeEntry.Kind.SYMBOLIC_LINK, file, path, facts, target));
             }
             case FILE -> addFile(file, path, facts);
-            case OTHER -> {
-                leftOutCount++;
-                if (leftOut.size() < LEFT_OUT_MAX) {
-                    leftOut.add(RawNames.text(path));
-                }
-            }
+            case OTHER -> devices.add(RawNames.text(path));
         }
     }
 

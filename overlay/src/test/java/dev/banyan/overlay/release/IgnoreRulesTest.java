@@ -1,6 +1,7 @@
 package dev.banyan.overlay.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.bulk.store.Positional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of https://git-scm.com/docs/gitignore. */
 class IgnoreRulesTest {
@@ -70,6 +72,10 @@ class IgnoreRulesTest {
                 "[]x]y, ]y, true",
                 "[[:digit:]]x, 7x, true",
                 "[\\]]x, ]x, true",
+                "[z-a], z, true",
+                "[z-a], a, false",
+                "[bc9-0], b, true",
+                "[!z-a], b, true",
                 "[ab, [ab, false",
                 "x\\, x\\, false",
                 "$(a)+{2}|^, $(a)+{2}|^, true"
@@ -97,6 +103,61 @@ class IgnoreRulesTest {
 
         assertThat(names(root, List.of("d.*"), List.of("c.tmp")))
                 .containsExactly("", "#e", "c.tmp", "sub", "sub/.banyanignore", "sub/b.log", "sub/c.tmp");
+    }
+
+    private Path withSecret() throws IOException {
+        Path root = Files.createDirectory(temp.resolve("app"));
+        Files.writeString(root.resolve(".env"), "secret");
+        Files.writeString(root.resolve("main"), "code");
+        return root;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void anIgnoreFileCountsInEveryEncodingAndWithEveryLineEnding(String charset) throws IOException {
+        Path root = withSecret();
+        for (String mark : List.of("", "\uFEFF")) {
+            for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
+                String text = mark + String.join(end, "# größe", ".banyanignore", mark + ".env", "");
+                Files.write(root.resolve(".banyanignore"), text.getBytes(charset));
+                assertThat(names(root, List.of(), List.of())).as(text).containsExactly("", "main");
+            }
+        }
+    }
+
+    @Test
+    void anIgnoreFileMayBeALinkButNotADanglingOne() throws IOException {
+        Path root = withSecret();
+        Files.createSymbolicLink(root.resolve(".banyanignore"), Path.of("../rules"));
+        assertThatThrownBy(() -> names(root, List.of(), List.of())).hasMessageContaining("link to ../rules");
+        Files.writeString(temp.resolve("rules"), ".env\n");
+        assertThat(names(root, List.of(), List.of())).containsExactly("", ".banyanignore", "main");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, UTF-16LE, .env", "UTF-16LE, UTF-8, .env", "UTF-16LE, UTF-8, /.env", "UTF-16BE, UTF-8, /.env"})
+    void anIgnoreFileWithALineAppendedInAnotherEncodingIsRefused(String first, String second, String line)
+            throws IOException {
+        Path root = withSecret();
+        Path file = Files.write(root.resolve(".banyanignore"), "\uFEFF*.log\r\n".getBytes(first));
+        Files.write(file, (line + "\n").getBytes(second), StandardOpenOption.APPEND);
+        assertThatThrownBy(() -> names(root, List.of(), List.of())).hasMessageContaining("save it as UTF-8");
+    }
+
+    @Test
+    void aDirectoryInPlaceOfTheIgnoreFileIsRefused() throws IOException {
+        Path root = withSecret();
+        Files.createDirectory(root.resolve(".banyanignore"));
+        assertThatThrownBy(() -> names(root, List.of(), List.of())).hasMessageContaining("not a regular file");
+    }
+
+    @Test
+    void aLegacyEncodingAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
+        Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        TreeScan.Selection rules = IgnoreRules.of(List.of(), List.of()).in(temp, "");
+        assertThat(rules.takes(RawNames.ofText("größe"), false)).isFalse();
+        assertThat(rules.takes("Icon\r", false)).isFalse();
+        assertThat(rules.takes("Icon", true)).isTrue();
     }
 
     private static List<String> names(Path root, List<String> exclude, List<String> include) throws IOException {

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.store.Positional;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Finds the ways in which a directory will differ on its recipients from what its sender probably expects. */
+final class SendWarnings {
+    private SendWarnings() {}
+
+    /**
+     * One sentence for each kind of finding.
+     *
+     * @param root real path of the directory
+     * @param given its path as the user wrote it
+     * @param table what the scan wrote
+     */
+    static List<String> of(Path root, Path given, FileChannel table, TreeScan.Found found, IgnoreRules rules)
+            throws IOException {
+        LinkCheck links = new LinkCheck(root, given.toAbsolutePath().normalize(), found.excluded());
+        Examples misnamed = new Examples();
+        boolean hasFiles = false;
+        TableReader entries = entries(table);
+        while (entries.hasNext()) {
+            TreeEntry entry = entries.next();
+            String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
+            hasFiles |= entry.kind() != TreeEntry.Kind.DIRECTORY && !isPlaceholder(name);
+            if (isMisnamedIgnoreFile(name)) {
+                misnamed.add(entry.text());
+            }
+            if (entry.kind() == TreeEntry.Kind.SYMBOLIC_LINK) {
+                links.check(entry);
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!hasFiles) {
+            warnings.add(given + " has no files" + (found.excluded().isEmpty() ? "" : " that are not excluded")
+                    + ": an empty release replaces the current version; 'banyan rollback' restores it");
+        }
+        misnamed.warning("not used as ignore files", "rename them to " + IgnoreRules.FILE)
+                .ifPresent(warnings::add);
+        rules.doubtful()
+                .warning("ignore patterns that may not match as intended", "")
+                .ifPresent(warnings::add);
+        found.devices()
+                .warning("not sent, since they are sockets, pipes or devices", "")
+                .ifPresent(warnings::add);
+        if (found.specialCount() > 0) {
+            warnings.add("not sent: the setuid and setgid bits of " + found.specialCount()
+                    + (found.specialCount() == 1 ? " file" : " files") + "; --owner sends them");
+        }
+        warnings.addAll(links.warnings());
+        warnings.addAll(AttributeCheck.of(root, sink -> {
+            for (TableReader all = entries(table); all.hasNext(); ) {
+                TreeEntry entry = all.next();
+                if (entry.kind() != TreeEntry.Kind.SYMBOLIC_LINK) {
+                    sink.accept(entry.path().isEmpty() ? "." : entry.path());
+                }
+            }
+        }));
+        return List.copyOf(warnings);
+    }
+
+    /** What a build directory contains before the build has run. */
+    private static boolean isPlaceholder(String name) {
+        return switch (name) {
+            case IgnoreRules.FILE, ".gitignore", ".gitkeep", ".keep", ".DS_Store" -> true;
+            default -> false;
+        };
+    }
+
+    /** Notepad appends ".txt" and Explorer hides it. */
+    private static boolean isMisnamedIgnoreFile(String name) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case IgnoreRules.FILE -> !name.equals(IgnoreRules.FILE);
+            case IgnoreRules.FILE + ".txt", IgnoreRules.FILE + " ", "banyanignore" -> true;
+            default -> false;
+        };
+    }
+
+    private static TableReader entries(FileChannel table) throws IOException {
+        return new TableReader(
+                (position, length, into) -> Positional.read(table, position, length, into), 0, table.size(), 0);
+    }
+}
