@@ -67,8 +67,10 @@ class PackageDirectionTest {
                         "tree.latency",
                         "tree.config"),
                 Part.of("overlay.security", "tree.config"),
+                Part.of("overlay.admission", "tree.config"),
                 Part.of(
                         "overlay.link..",
+                        "overlay.admission",
                         "overlay.security",
                         "tree.protocol",
                         "tree.latency",
@@ -167,7 +169,13 @@ class PackageDirectionTest {
                 Part.of("overlay.origin", "overlay", "overlay.bulk.store", "tree.config"),
                 Part.of("overlay.mirror", "overlay", "overlay.origin", "tree.config"),
                 Part.of("overlay.admin.console"),
-                Part.of("overlay.admin", "overlay", "overlay.admin.console", "overlay.origin", "tree.config"),
+                Part.of(
+                        "overlay.admin",
+                        "overlay",
+                        "overlay.admission",
+                        "overlay.admin.console",
+                        "overlay.origin",
+                        "tree.config"),
                 Part.of("overlay.tracing", "overlay", "tree.config"),
                 Part.of("overlay.node", "overlay..", "tree.."),
                 Part.of(

@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.apache.pekko.http.javadsl.model.Host;
 
 /**
- * Which hosts a request may be addressed to. A page in the operator's browser can make its own name resolve to a loopback address
+ * Which hosts a request without a token may be addressed to. A page in the operator's browser can make its own name resolve to a loopback address
  * and so reach the interface; the name it then sends gives it away. The port does not matter: it may be that of a tunnel.
  */
 final class HostRule {
@@ -27,6 +27,11 @@ final class HostRule {
         }
         String name = host.address().toLowerCase(Locale.ROOT);
         return !name.isEmpty() && (name.equals("localhost") || name.equals(configured));
+    }
+
+    /** Whether other machines reach the interface. They may then probe its health under any name, as they may by address. */
+    boolean isOpenToNetwork() {
+        return !bound.isLoopbackAddress();
     }
 
     /** No page is served from an address, so with all addresses bound any will do. */

@@ -3,6 +3,7 @@ package dev.banyan.overlay.admin;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.banyan.overlay.admission.PendingConnections;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -10,8 +11,8 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** What the admin interface wants of Pekko HTTP, whatever the configuration says of other servers in the process. */
 final class HttpSettings {
-    /** An operator has a few tools, not hundreds; more connections wait in the kernel. */
-    static final int CONNECTIONS_MAX = 64;
+    /** Authenticated connections that fit beside a flood of unauthenticated ones. An operator has a few tools, not hundreds. */
+    private static final int CONNECTIONS_MAX = 64;
     /** Each has a connection; the others are for requests that end. */
     static final int STREAMS_MAX = CONNECTIONS_MAX * 3 / 4;
 
@@ -29,13 +30,13 @@ final class HttpSettings {
                         "enable-http2",
                         "off",
                         "max-connections",
-                        CONNECTIONS_MAX,
+                        CONNECTIONS_MAX + PendingConnections.LIMIT,
                         "bind-timeout",
                         text(BIND_TIMEOUT),
                         "request-timeout",
                         text(settings.requestTimeout()),
                         "idle-timeout",
-                        text(settings.requestTimeout().plus(IDLE_TIME)),
+                        text(idleTimeout(settings)),
                         "websocket.periodic-keep-alive-max-idle",
                         text(keepAlive(settings)),
                         "parsing.max-content-length",
@@ -51,8 +52,14 @@ final class HttpSettings {
         return ServerSettings.create(ours.withFallback(config))
                 // Monitors ask by HEAD as well.
                 .withTransparentHeadRequests(true)
+                .withRemoteAddressAttribute(true)
                 .withTerminationDeadlineExceededResponse(Answers.error(
                         StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; ask it again when it runs"));
+    }
+
+    /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */
+    static Duration idleTimeout(AdminSettings settings) {
+        return settings.requestTimeout().plus(IDLE_TIME);
     }
 
     /** How often something is said on a connection that lasts, so that it does not count as idle. */

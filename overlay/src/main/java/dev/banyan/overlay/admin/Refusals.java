@@ -1,6 +1,7 @@
 package dev.banyan.overlay.admin;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.tree.config.Durations;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -30,7 +31,7 @@ final class Refusals extends AllDirectives {
                 StatusCodes.FORBIDDEN,
                 "the request is addressed to "
                         + BadRequestException.quoted(request.getUri().host().address())
-                        + "; only localhost, a loopback address and banyan.admin.host are answered");
+                        + "; without a token only localhost, a loopback address and banyan.admin.host are answered: use the address, or send the token");
     }
 
     static HttpResponse unknown() {
@@ -54,7 +55,7 @@ final class Refusals extends AllDirectives {
                 "{} {} was not answered within {}",
                 request.method().value(),
                 request.getUri().path(),
-                settings.requestTimeout());
+                Durations.text(settings.requestTimeout()));
         return Answers.error(
                 StatusCodes.SERVICE_UNAVAILABLE,
                 "the node did not answer within " + settings.requestTimeout().toMillis()

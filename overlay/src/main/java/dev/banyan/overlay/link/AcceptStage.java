@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.channel.EventLoop;
@@ -23,13 +24,15 @@ final class AcceptStage implements Stage, OfferedLink {
     private boolean over;
     private @Nullable Hello hello;
 
-    /** Starts the handshake; the place counted in pending handshakes becomes this stage's. */
+    /** Starts the handshake and its timeout. */
     AcceptStage(LinkRuntime runtime, Connection connection) {
         this.runtime = runtime;
         this.connection = connection;
         this.self = runtime.identity().node();
         this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
         timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
+        // A refused connection keeps its slot while it waits for the peer to close.
+        connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
     }
 
     @Override
@@ -40,6 +43,7 @@ final class AcceptStage implements Stage, OfferedLink {
                 self = runtime.selfIn(said.group());
                 check(said);
                 hello = said;
+                runtime.endHandshake(this);
             }
         } catch (HandshakeException e) {
             if (e.reason() == LinkReason.NOT_BANYAN) {
@@ -189,12 +193,37 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
+    @Override
+    public void firstBytes() {
+        runtime.heardFrom(this);
+    }
+
+    /** Ends the handshake to make room for another, without waiting for the peer: a flood must not hold sockets. Any thread. */
+    void evict() {
+        try {
+            connection.loop().execute(this::evicted);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} has stopped, and has closed all connections", self);
+        }
+    }
+
+    /** A peer whose hello has been verified is no longer a stranger. */
+    private void evicted() {
+        if (hello == null) {
+            turnAway(
+                    LinkReason.TOO_MANY_HANDSHAKES,
+                    self + " has " + runtime.settings().maxPendingHandshakes() + " unfinished handshakes",
+                    List.of());
+            connection.closeSocket();
+        }
+    }
+
     private void timedOut() {
         if (!over) {
             turnAway(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    (hello == null ? "no hello" : "no answer of the acceptor") + " within "
-                            + runtime.settings().handshakeTimeout(),
+                    (hello == null ? "no handshake" : "no decision on the link") + " within "
+                            + Durations.text(runtime.settings().handshakeTimeout()),
                     List.of());
         }
     }
@@ -227,6 +256,5 @@ final class AcceptStage implements Stage, OfferedLink {
     private void finishHandshake() {
         over = true;
         timeout.cancel();
-        runtime.pendingHandshakes().decrementAndGet();
     }
 }

@@ -260,6 +260,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void count(int bytes) {
         runtime.counters().countReceived(bytes);
         if (peer == null) {
+            if (unattributedBytes == 0) {
+                stage.firstBytes();
+            }
             unattributedBytes += bytes;
         } else {
             peer.countReceived(bytes);

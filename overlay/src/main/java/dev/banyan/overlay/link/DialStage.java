@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 
@@ -103,7 +104,7 @@ final class DialStage implements Stage {
         if (!over) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    "no answer within " + runtime.settings().handshakeTimeout());
+                    "no answer within " + Durations.text(runtime.settings().handshakeTimeout()));
         }
     }
 

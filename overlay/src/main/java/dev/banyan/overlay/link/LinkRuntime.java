@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
@@ -27,12 +28,15 @@ final class LinkRuntime {
     private final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
-    private final AtomicInteger pendingHandshakes = new AtomicInteger();
+    /** Guarded by itself. */
+    private final PendingConnections<AcceptStage> handshakes;
+
     private volatile boolean stopping;
 
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
         this.settings = wiring.settings();
         this.counters = new LinkCounters(settings.countedPeers());
+        this.handshakes = new PendingConnections<>(settings.maxPendingHandshakes(), PendingConnections.TLS_GRACE);
         this.identity = wiring.identity();
         this.tls = wiring.tls();
         this.acceptor = wiring.acceptor();
@@ -128,8 +132,25 @@ final class LinkRuntime {
         return connections;
     }
 
-    AtomicInteger pendingHandshakes() {
-        return pendingHandshakes;
+    /** Gives a handshake a slot. Returns the handshake to end for lack of one, which may be this one. */
+    Optional<AcceptStage> beginHandshake(AcceptStage stage, String host) {
+        synchronized (handshakes) {
+            return handshakes.add(stage, host, now());
+        }
+    }
+
+    /** The handshake has received data. */
+    void heardFrom(AcceptStage stage) {
+        synchronized (handshakes) {
+            handshakes.heardFrom(stage);
+        }
+    }
+
+    /** Frees the slot of a handshake, if it has one. */
+    void endHandshake(AcceptStage stage) {
+        synchronized (handshakes) {
+            handshakes.remove(stage);
+        }
     }
 
     /** Takes a place for one more connection; false if there is none. */

@@ -165,13 +165,6 @@ public final class LinkService implements AutoCloseable {
         LinkSettings settings = runtime.settings();
         if (!runtime.enter()) {
             turnAway(channel, LinkReason.TOO_MANY_CONNECTIONS, settings.maxConnections() + " connections");
-        } else if (runtime.pendingHandshakes().incrementAndGet() > settings.maxPendingHandshakes()) {
-            runtime.pendingHandshakes().decrementAndGet();
-            runtime.leave();
-            turnAway(
-                    channel,
-                    LinkReason.TOO_MANY_HANDSHAKES,
-                    settings.maxPendingHandshakes() + " unfinished handshakes");
         } else {
             accept(channel);
         }
@@ -184,12 +177,13 @@ public final class LinkService implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("{} cannot take a connection", runtime.identity().node(), e);
             runtime.end(LinkReason.INTERNAL_ERROR);
-            runtime.pendingHandshakes().decrementAndGet();
             runtime.leave();
             channel.close();
             return;
         }
-        connection.become(new AcceptStage(runtime, connection));
+        AcceptStage stage = new AcceptStage(runtime, connection);
+        connection.become(stage);
+        runtime.beginHandshake(stage, connection.remote()).ifPresent(AcceptStage::evict);
         register(connection);
     }
 

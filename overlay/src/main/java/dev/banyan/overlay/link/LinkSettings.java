@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
@@ -72,7 +73,7 @@ public record LinkSettings(
                 section.positiveDuration("handshake-timeout", Duration.ofSeconds(5)),
                 section.positiveDuration("close-timeout", Duration.ofSeconds(2)),
                 section.intBetween(1, 1_000_000, "max-connections"),
-                section.intBetween(1, 1_000_000, "max-pending-handshakes", 128),
+                section.intBetween(1, 1_000_000, "max-pending-handshakes", PendingConnections.LIMIT),
                 // Some 200 bytes each.
                 section.intBetween(1, 1_000_000, "counted-peers", 4096),
                 (int) section.bytesBetween(4096, 4 * MIB, "control-frame-limit", 64 * KIB),

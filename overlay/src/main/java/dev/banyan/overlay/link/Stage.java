@@ -17,6 +17,9 @@ interface Stage {
     /** The node stops: close gracefully. */
     void stop();
 
+    /** The socket has given its first bytes, which may be those of TLS. */
+    default void firstBytes() {}
+
     /** The socket takes bytes again. */
     default void socketWritable() {}
 

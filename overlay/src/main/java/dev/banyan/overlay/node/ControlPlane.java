@@ -6,6 +6,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admin.BuildVersion;
+import dev.banyan.overlay.admission.ControlGate;
 import dev.banyan.overlay.group.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.LastingRef;
@@ -105,11 +106,18 @@ final class ControlPlane {
 
     private ControlSystem create(int port) {
         try {
+            // Twice the time of a link: Artery loses the messages of a connection that is closed.
+            ControlGate gate = new ControlGate(
+                    "control port of node " + settings.name(),
+                    tls.isPresent(),
+                    settings.link().handshakeTimeout().multipliedBy(2));
             ActorSystemSetup setup = ActorSystemSetup.create(
                     BootstrapSetup.create(PekkoConfig.of(settings, port, config))
                             .withClassloader(ApplicationLoader.find()),
-                    unknownMail);
-            ActorSystemSetup secured = tls.map(own -> setup.and(SSLEngineProviderSetup.create(system -> own.control())))
+                    unknownMail,
+                    gate);
+            ActorSystemSetup secured = tls.map(
+                            own -> setup.and(SSLEngineProviderSetup.create(system -> gate.observe(own.control()))))
                     .orElse(setup);
             ActorSystem<SpawnProtocol.Command> system =
                     ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);

@@ -85,8 +85,8 @@ class AdminRefusalsTest {
                 "localhost."
             })
     void refusesARequestAddressedToAnotherHost(String host) throws Exception {
-        String answer =
-                node.raw("GET /v1/status HTTP/1.1", "Host: " + host + ":80", node.bearer(), "Connection: close");
+        String answer = node.raw(
+                "GET /v1/status HTTP/1.1", "Host: " + host + ":80", "Authorization: Bearer guess", "Connection: close");
         assertThat(answer).startsWith("HTTP/1.1 403 ");
         assertThat(sentence(answer)).contains("banyan.admin.host");
         assertNothingCalled();

@@ -19,7 +19,7 @@ class HttpSettingsTest {
                                   server.parsing.max-content-length = infinite
                                 }
                                 """).withFallback(ConfigFactory.load()));
-        assertThat(settings.getMaxConnections()).isEqualTo(64);
+        assertThat(settings.getMaxConnections()).isEqualTo(192);
         assertThat(settings.getTimeouts().requestTimeout().toSeconds()).isEqualTo(300);
         assertThat(settings.getTimeouts().idleTimeout().toSeconds())
                 .as("longer than a request takes")

@@ -346,19 +346,16 @@ class LinkServiceTest {
     }
 
     @Test
-    void refusesMoreConnectionsAndHandshakesThanItsBounds() throws Exception {
+    void closesASilentConnectionForAPeerAndRefusesMoreConnectionsThanItsBound() throws Exception {
         try (Node a = new Node("a", "");
                 Node b = new Node("b", "max-connections = 3\nmax-pending-handshakes = 1\nhandshake-timeout = 5m")) {
             open(a, b, TREE);
             try (RawPeer pending = RawPeer.dialling(b.service.boundAddress())) {
                 await().until(() -> b.service.counters().connectionsAccepted() == 2);
-                assertThat(a.dial(b, TREE).end().reason())
-                        .isIn(LinkReason.TOO_MANY_HANDSHAKES, LinkReason.CONNECTION_LOST);
+                open(a, b, TREE);
+                pending.readToEnd();
                 assertThat(b.service.counters().ended(LinkReason.TOO_MANY_HANDSHAKES))
                         .isEqualTo(1);
-                pending.send(new byte[] {0, 0, 0, 0});
-                await().until(() -> b.service.counters().ended(LinkReason.EMPTY_FRAME) == 1);
-                pending.readToEnd();
             }
             await().until(() -> {
                 a.dial(b, new LinkKind.Repair());

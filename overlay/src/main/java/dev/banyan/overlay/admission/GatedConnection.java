@@ -1,0 +1,86 @@
+package dev.banyan.overlay.admission;
+
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Relays between an accepted socket and the stream that serves it. It reads the first bytes itself, so that a silent connection costs
+ * no stream and no TLS buffers. The socket is reset when this actor stops.
+ */
+final class GatedConnection extends AbstractActor {
+    private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
+
+    private final ActorRef socket;
+    private final Tcp.Connected addresses;
+    private final PortGate.Handshake handshake;
+    /** What was received before the stream asked for data. */
+    private ByteString held = ByteString.emptyByteString();
+
+    private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate.Handshake handshake) {
+        this.socket = socket;
+        this.addresses = addresses;
+        this.handshake = handshake;
+    }
+
+    static Props props(ActorRef socket, Tcp.Connected addresses, PortGate.Handshake handshake) {
+        return Props.create(GatedConnection.class, () -> new GatedConnection(socket, addresses, handshake));
+    }
+
+    /** Registers with the same options as a Pekko stream does. */
+    @Override
+    public void preStart() {
+        getContext().watch(socket);
+        socket.tell(TcpMessage.register(getSelf(), true, false), getSelf());
+        socket.tell(TcpMessage.resumeReading(), getSelf());
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .match(Tcp.Received.class, received -> hold(received.data()))
+                .match(
+                        Tcp.Register.class,
+                        register -> getContext().become(relaying(getContext().watch(register.handler()))))
+                .matchAny(closed -> stop())
+                .build();
+    }
+
+    private void hold(ByteString data) {
+        held = held.concat(data);
+        tellListener(new GatedListener.DataArrived());
+        FirstFrame frame = handshake == PortGate.Handshake.ARTERY_FRAME
+                ? FirstFrame.of(
+                        held, getContext().getSystem().settings().config().getBytes(FRAME_SIZE))
+                : FirstFrame.COMPLETE;
+        switch (frame) {
+            case INCOMPLETE -> socket.tell(TcpMessage.resumeReading(), getSelf());
+            case COMPLETE -> tellListener(new GatedListener.Ready(getSelf(), addresses));
+            case INVALID -> stop();
+        }
+    }
+
+    private Receive relaying(ActorRef stream) {
+        return receiveBuilder()
+                .match(Terminated.class, end -> stop())
+                .matchEquals(TcpMessage.resumeReading(), resume -> !held.isEmpty(), resume -> {
+                    stream.tell(new Tcp.Received(held), getSelf());
+                    held = ByteString.emptyByteString();
+                })
+                .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
+                .matchAny(event -> stream.tell(event, getSelf()))
+                .build();
+    }
+
+    private void tellListener(Object message) {
+        getContext().getParent().tell(message, getSelf());
+    }
+
+    private void stop() {
+        getContext().stop(getSelf());
+    }
+}

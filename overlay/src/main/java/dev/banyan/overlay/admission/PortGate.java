@@ -1,0 +1,81 @@
+package dev.banyan.overlay.admission;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.io.Inet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control for one port that Pekko binds. It takes effect as a socket option of the binding, in an ActorSystem whose TCP
+ * manager has a {@link GateMailbox}. Thread-safe; one instance serves one binding.
+ */
+public final class PortGate extends Inet.AbstractSocketOption {
+    /** What ends the handshake of a connection. */
+    enum Handshake {
+        /** The first complete Artery frame. Without TLS there is nothing to authenticate. */
+        ARTERY_FRAME,
+        /** The TLS handshake, which verifies the peer's certificate. */
+        TLS,
+        /** An HTTP request with valid credentials. */
+        HTTP_REQUEST
+    }
+
+    private final String name;
+    private final Handshake handshake;
+    private final Duration timeout;
+    private volatile @Nullable ActorRef listener;
+
+    PortGate(String name, Handshake handshake, Duration timeout) {
+        this.name = name;
+        this.handshake = handshake;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Creates the gate of an HTTP server, which must report {@link #requested} and {@link #authenticated}.
+     *
+     * @param name of the port in the log
+     * @param timeout longest time to the next request of an unauthenticated connection
+     */
+    public static PortGate forHttp(String name, Duration timeout) {
+        return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
+    }
+
+    /** Restarts the timeout of the connection from this peer. It can still be closed to make room for another. */
+    public void requested(InetSocketAddress peer) {
+        tell(new GatedListener.Requested(peer));
+    }
+
+    /** Exempts the connection from this peer from the limit and the timeout. */
+    public void authenticated(InetSocketAddress peer) {
+        tell(new GatedListener.Authenticated(peer));
+    }
+
+    String name() {
+        return name;
+    }
+
+    Handshake handshake() {
+        return handshake;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    boolean isAttached() {
+        return listener != null;
+    }
+
+    void attach(ActorRef actor) {
+        listener = actor;
+    }
+
+    void tell(Object message) {
+        ActorRef actor = listener;
+        if (actor != null) {
+            actor.tell(message, ActorRef.noSender());
+        }
+    }
+}
