@@ -6,6 +6,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n%ex</pattern>
     </encoder>
   </appender>
+  <!-- Its debug output has URLs and headers, with their credentials. -->
+  <logger name="org.apache.hc" level="OFF" />
   <root level="WARN">
     <appender-ref ref="stderr" />
   </root>

@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -55,6 +56,13 @@ public record FetchOptions(
     /** With that limit. */
     public FetchOptions withLimit(long bitsPerSecond) {
         return new FetchOptions(headers, digest, onlyFromGroup, bitsPerSecond);
+    }
+
+    /** The options without the values of the headers, which can be secrets. */
+    @Override
+    public String toString() {
+        return "FetchOptions[headers=" + new TreeSet<>(headers.keySet()) + ", digest=" + digest + ", onlyFromGroup="
+                + onlyFromGroup + ", limitBitsPerSecond=" + limitBitsPerSecond + "]";
     }
 
     private static String requireDigest(String text) {

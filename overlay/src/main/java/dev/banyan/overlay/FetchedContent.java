@@ -1,6 +1,7 @@
 package dev.banyan.overlay;
 
 import java.io.InputStream;
+import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -44,6 +45,19 @@ public interface FetchedContent {
      * @param position 0 to {@link #bytes}
      */
     InputStream stream(long position);
+
+    /** How many bytes from the start can be read without waiting; 0 to {@link #bytes}. */
+    default long available() {
+        return from() == From.STORE ? bytes() : 0;
+    }
+
+    /**
+     * Why the content bypasses the cache and the group, so that every read downloads it from the origin; empty if it does not. The origin may
+     * forbid sharing, nothing may prove that two responses are equal, or the cache may have no room.
+     */
+    default Optional<String> bypassReason() {
+        return Optional.empty();
+    }
 
     /** All the bytes. */
     default Source<ByteString, NotUsed> content() {

@@ -64,12 +64,19 @@ interface ContentSource {
                 try {
                     OriginContent known = content == null ? origin.look(uri, options) : content;
                     content = known;
-                    if (position > 0 && !known.isVersioned()) {
+                    if (position > 0 && known.representation().identity().isEmpty()) {
                         throw new CommandFailedException("it broke off after " + position
                                 + " bytes, and the server does not tell whether it still has the same; repeat the"
                                 + " command, which begins anew");
                     }
-                    return new Opened(origin.open(known, position), known.bytes(), "ORIGIN", known.id());
+                    InputStream body = position == 0
+                            ? origin.get(known.request()).body().orElseThrow()
+                            : origin.open(known, position);
+                    return new Opened(
+                            body,
+                            known.bytes(),
+                            "ORIGIN",
+                            known.representation().version().orElse(""));
                 } catch (OriginException e) {
                     if (e.isPassing()) {
                         throw e;

@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
             "Fetches a file from a web server through a running node. However many members of the group ask for it, the server sends it"
                     + " once: they take it from each other while it comes.",
             "A server that breaks off is asked for the rest for up to a minute. If the command is repeated, it goes on with what the node"
-                    + " has already. Where no node runs, it asks the server itself."
+                    + " has already. Where no node runs, it asks the server itself.",
+            "With --to or --where, the file is also preloaded on those members, and the command waits for them."
         })
 public final class GetCommand implements Runnable {
     private static final String STDOUT = "-";
@@ -84,14 +85,8 @@ public final class GetCommand implements Runnable {
             description = "Give up after so long, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
-    @Option(
-            names = "--to",
-            paramLabel = "NAME",
-            split = ",",
-            description =
-                    "Also bring it to the stores of these members, as 'banyan preload' does, and wait for them. A label such as"
-                            + " role=web stands for all that have it.")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(names = "--no-origin", description = "Take only what members of the group have; do not have it fetched.")
     private boolean noOrigin;
@@ -143,18 +138,20 @@ public final class GetCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--json prints to stdout, where -o - sends the file; choose one");
         }
-        if (piped && !to.isEmpty()) {
+        if (piped && targets.isGiven()) {
             throw new ParameterException(
-                    spec.commandLine(), "--to prints its result to stdout, where -o - sends the file; choose one");
+                    spec.commandLine(),
+                    "--to or --where prints its result to stdout, where -o - sends the file; choose one");
         }
         Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
         long startNanos = System.nanoTime();
         try (ContentTarget target =
                 piped ? ContentTarget.stdout(stdout, options.digest()) : ContentTarget.file(file, options.digest())) {
             // First, so that the others take it while it comes.
-            Optional<SendReport> preload = to.isEmpty()
+            Optional<SendReport> preload = !targets.isGiven()
                     ? Optional.empty()
-                    : Optional.of(PreloadCommand.begin(console, node.client(), uri, options, to, 0));
+                    : Optional.of(PreloadCommand.begin(
+                            console, node.client(), uri, options, targets.others(console, node.client()), 0));
             String from;
             try {
                 from = take(uri, options, target, startNanos);

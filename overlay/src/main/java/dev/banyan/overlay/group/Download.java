@@ -93,7 +93,10 @@ final class Download {
         } catch (IOException e) {
             fail(copy, String.valueOf(e.getMessage()), false);
         } catch (RuntimeException e) {
-            LOG.error("{} cannot be fetched because of an error in this program", content.name(), e);
+            LOG.error(
+                    "{} cannot be fetched because of an error in this program",
+                    content.request().name(),
+                    e);
             fail(copy, "internal error: " + e, false);
         } finally {
             over = true;
@@ -126,7 +129,11 @@ final class Download {
                 if (abandoned || wait.isEmpty()) {
                     throw e;
                 }
-                LOG.info("{}: {}; the server is asked again from byte {} on", content.name(), e.getMessage(), position);
+                LOG.info(
+                        "{}: {}; the server is asked again from byte {} on",
+                        content.request().name(),
+                        e.getMessage(),
+                        position);
                 pause(wait.get());
             }
         }
@@ -141,7 +148,9 @@ final class Download {
     }
 
     private long fill(GrowingCopy copy, long from) throws IOException {
-        try (InputStream open = origins.origin().open(content, from)) {
+        try (InputStream open = from == 0 && content.representation().identity().isEmpty()
+                ? origins.origin().get(content.request()).body().orElseThrow()
+                : origins.origin().open(content, from)) {
             byte[] part = new byte[PART_BYTES];
             for (int length = open.read(part); length >= 0 && !abandoned; length = open.read(part)) {
                 heardNanos = System.nanoTime();

@@ -201,28 +201,30 @@ final class Fetches {
     private Found look(URI uri, FetchOptions options, ContentStore store) {
         try {
             OriginContent content = origins.origin().look(uri, options);
-            if (!content.hasLength()) {
+            if (content.bytes() == OriginContent.UNKNOWN) {
                 throw notShared(
-                        content.name(),
+                        content.request().name(),
                         "the server does not tell how long the file is; fetch it directly, and send it as a stream");
             }
             // What nobody can tell from other content at the same address, nobody can share.
-            String key = content.isVersioned()
-                    ? content.key()
-                    : content.key() + " " + host.self() + "/" + singles.incrementAndGet();
+            String key = content.representation()
+                    .cacheKey()
+                    .orElseGet(() -> content.request() + " " + host.self() + "/" + singles.incrementAndGet());
             Optional<ContentStore.Kept> there = store.find(key).filter(kept -> kept.bytes() == content.bytes());
             if (there.isPresent()) {
-                return new Found(whole(key, content.name(), there.get()), null);
+                return new Found(whole(key, content.request().name(), there.get()), null);
             }
             // Throws if no member can be told of it.
             OriginFetch.requireKey(key);
-            header(content.name(), content.bytes(), Takers.ALL, new OriginFetch(key, 1));
+            header(content.request().name(), content.bytes(), Takers.ALL, new OriginFetch(key, 1));
             Optional<String> noRoom = store.makeRoom(key, content.bytes(), this::isInUse, this::removed);
             if (noRoom.isPresent()) {
-                throw notShared(content.name(), noRoom.get());
+                throw notShared(content.request().name(), noRoom.get());
             }
-            store.label(key, content.name());
-            return new Found(null, new Wanted(key, content.name(), content.bytes(), content));
+            store.label(key, content.request().name());
+            Wanted want = new Wanted(key, content.request().name(), content.bytes(), content);
+            want.options = options;
+            return new Found(null, want);
         } catch (OriginException | IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
@@ -268,7 +270,7 @@ final class Fetches {
         want.preload = want.preload == null ? preload : want.preload;
         begun.complete(content(want));
         if (!want.growth.isWhole()) {
-            begin(want, store, mine.content != null && mine.content.options().onlyFromGroup());
+            begin(want, store, mine.options.onlyFromGroup());
         }
     }
 
@@ -364,7 +366,7 @@ final class Fetches {
                 want.growth.retries(),
                 () -> group.later(() -> transfers.tell((directory, now) -> directory.fetching(now, want.key))),
                 (reason, isWrong) -> group.later(() -> brokeOff(want, header.id(), reason, isWrong)));
-        long limit = content.options().limitBitsPerSecond();
+        long limit = want.options.limitBitsPerSecond();
         group.later(() -> {
             if (!isFetching(want, header.id())) {
                 LOG.debug("{} is not fetched any more", want.key);

@@ -109,6 +109,11 @@ final class GrowingContent implements FetchedContent {
     }
 
     @Override
+    public long available() {
+        return growth.beyond(0);
+    }
+
+    @Override
     public From from() {
         return from.get();
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.transfer.Takers;
@@ -19,6 +20,8 @@ final class Wanted {
     /** Members that get it too as soon as this node fetches it; null if none do. */
     @Nullable
     Preload preload;
+
+    FetchOptions options = FetchOptions.defaults();
 
     /** Completes when there is room for it. */
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);

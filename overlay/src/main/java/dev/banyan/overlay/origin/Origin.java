@@ -1,337 +1,266 @@
 package dev.banyan.overlay.origin;
 
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.origin.core.OriginRequest;
+import dev.banyan.overlay.origin.core.Representation;
+import dev.banyan.overlay.origin.core.ResponseHead;
+import dev.banyan.overlay.origin.core.SharingRules;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import org.apache.hc.core5.http.NoHttpResponseException;
 
-/**
- * Asks servers outside the group over HTTP. Follows redirects itself, so that credentials do not go to other servers.
- *
- * <p>The JDK's older client reads into the buffers of whoever asks; the newer one takes three times the processor time for a long body.
- *
- * <p>Blocking; any thread.
- */
-public final class Origin {
-    private static final int REDIRECTS_MAX = 10;
-    private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
-    /** Longest silence of a server. */
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+/** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
+public final class Origin implements AutoCloseable {
+    /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
+    private static final int MATCH_ATTEMPTS = 3;
 
-    private static final int OK = 200;
-    private static final int PARTIAL = 206;
-    private static final int NO_RANGE = 416;
-    private static final int TOO_MANY_REQUESTS = 429;
-    private static final int SERVER_ERROR = 500;
-    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-    /** What servers say that do not answer HEAD, or sign the method with the address. */
-    private static final Set<Integer> NO_HEAD = Set.of(400, 403, 404, 405, 501);
+    private final HttpTransport transport;
+    private final Routes routes;
+    private final SharingRules rules;
+    private final Function<String, Optional<String>> logins;
 
-    private static final String ACCEPT = "Accept";
-    private static final Pattern RANGE = Pattern.compile("bytes (?<from>\\d+)-\\d+/(?<total>\\d+)");
-    /** Headers that the client sets, and does not show. */
-    private static final Set<String> HIDDEN = caseless("Authorization", "Proxy-Authorization", "Cookie", "Cookie2");
+    /**
+     * Content, and its body if that has been requested.
+     *
+     * @param body from the first byte on; the receiver closes it
+     */
+    public record Opened(OriginContent content, Optional<InputStream> body) {}
 
-    private final AddressRule rule;
-
-    /** @param rule says which servers may be asked */
-    public Origin(AddressRule rule) {
-        this.rule = rule;
+    Origin(HttpTransport transport, Routes routes, SharingRules rules, Function<String, Optional<String>> logins) {
+        this.transport = transport;
+        this.routes = routes;
+        this.rules = rules;
+        this.logins = logins;
     }
 
-    private static Set<String> caseless(String... names) {
-        Set<String> set = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        set.addAll(Set.of(names));
-        return set;
+    /** As {@link #of}. */
+    public Origin(OriginSettings settings) {
+        this(
+                new ApacheTransport(settings.http()),
+                new Routes(Routes.Resolver.SYSTEM, settings.http()),
+                settings.http().sharing(),
+                host -> Optional.empty());
+    }
+
+    /** As {@link #check}, without a body. */
+    public OriginContent look(URI uri, FetchOptions options) throws OriginException {
+        Opened checked = check(request(uri, options));
+        checked.body().ifPresent(Origin::close);
+        return checked.content();
+    }
+
+    /** A client with these settings. It holds connections until it is closed. */
+    public static Origin of(OriginSettings settings) {
+        return of(settings, host -> Optional.empty());
+    }
+
+    /** @param logins gives {@code user:password} for a host to which no other credentials apply, also after a redirect */
+    public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
+        HttpSettings http = settings.http();
+        return new Origin(new ApacheTransport(http), new Routes(Routes.Resolver.SYSTEM, http), http.sharing(), logins);
     }
 
     /**
-     * Returns the address if it can be fetched from.
+     * Parses a URL as a user types it. {@link URI#getHost} of the result is null if the host has an underscore.
      *
-     * @throws IllegalArgumentException if it is none of HTTP
+     * @throws IllegalArgumentException if it is not an HTTP URL; the message contains no password and no query
      */
     public static URI requireUri(String text) {
-        URI uri;
-        try {
-            uri = new URI(text);
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("'" + text + "' is no URL: " + e.getReason() + " at " + e.getIndex(), e);
+        if (text.matches("https?://[\\w.:-]+")) {
+            return URI.create(HttpUrl.parse(text).server());
         }
-        String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-        if (!scheme.equals("http") && !scheme.equals("https") || uri.getHost() == null) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is no URL that can be fetched; it begins with http:// or https:// and a host");
-        }
-        return uri;
+        return HttpUrl.parse(text).toUri();
+    }
+
+    /** @throws IllegalArgumentException if the URI is not an HTTP URL */
+    public static OriginRequest request(URI uri, FetchOptions options) {
+        return new OriginRequest(HttpUrl.of(uri), options.headers(), options.digest());
+    }
+
+    /** Whether credentials for the first URL may be sent to the second. */
+    public static boolean isSameServer(URI one, URI other) {
+        return HttpUrl.of(one).sharesCredentialsWith(HttpUrl.of(other));
+    }
+
+    /** The value of an {@code Authorization} header for {@code user:password}. */
+    public static String basicAuthorization(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * What the server has there now, and whether whoever asks may have it.
+     * Checks that the origin serves the content to this client now, and identifies it. Content that can be shared is not downloaded; other
+     * content is opened, because only the response that carries it can describe it.
      *
-     * @throws OriginException if it has nothing
+     * @throws OriginException if the origin does not serve it
      */
-    public OriginContent look(URI uri, FetchOptions options) throws OriginException {
-        try (OriginAnswer head = ask(uri, options, "HEAD", "")) {
-            Optional<String> length = head.header("Content-Length");
-            // Some say 0 because they send no body with this answer.
-            boolean hasLength = length.isPresent() && !length.get().equals("0");
-            if (head.status() == OK && hasLength) {
-                return new OriginContent(uri, options, length(uri, length.get()), version(head));
-            }
-            if (head.status() != OK && !NO_HEAD.contains(head.status())) {
-                throw refused(uri, head);
-            }
+    public Opened check(OriginRequest request) throws OriginException {
+        if (request.isConditional()) {
+            return get(request);
         }
-        try (OriginAnswer first = ask(uri, options, "GET", "bytes=0-0")) {
-            Matcher range = RANGE.matcher(first.header("Content-Range").orElse(""));
-            if (first.status() == PARTIAL && range.matches()) {
-                return new OriginContent(uri, options, length(uri, range.group("total")), version(first));
-            }
-            if (first.status() == NO_RANGE
-                    && first.header("Content-Range").orElse("").equals("bytes */0")) {
-                return new OriginContent(uri, options, 0, version(first));
-            }
-            if (first.status() != OK) {
-                throw refused(uri, first);
-            }
-            Optional<String> length = first.header("Content-Length");
-            return new OriginContent(
-                    uri,
-                    options,
-                    length.isPresent() ? length(uri, length.get()) : OriginContent.UNKNOWN,
-                    version(first));
+        Optional<ResponseHead> head = head(request);
+        Optional<Representation> announced = head.map(response -> rules.describe(request, response));
+        // Some servers report 0 because the response to HEAD has no body.
+        boolean hasLength =
+                announced.filter(known -> known.length().orElse(0) > 0).isPresent();
+        if (hasLength && request.digest().isPresent()) {
+            // The digest proves the bytes. Registries count a GET against their rate limits, but no HEAD.
+            return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
         }
+        if (hasLength && announced.orElseThrow().restriction().isPresent()) {
+            return keepIfUnshared(get(request));
+        }
+        return probe(request, hasLength ? head : Optional.empty());
     }
 
-    /**
-     * The content from a position on. A read fails when nothing comes for 10 seconds.
-     *
-     * @throws OriginException if the server has something else there by now, or nothing
-     */
-    public InputStream open(OriginContent content, long position) throws OriginException {
-        URI uri = content.uri();
-        if (content.bytes() == position) {
-            return InputStream.nullInputStream();
-        }
-        OriginAnswer answer = ask(uri, content.options(), "GET", position == 0 ? "" : "bytes=" + position + "-");
-        try {
-            requireSame(content, answer, position);
-            InputStream body = answer.body();
-            if (answer.status() == OK) {
-                body.skipNBytes(position);
+    /** The successful response to HEAD. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
+    private Optional<ResponseHead> head(OriginRequest request) throws OriginException {
+        try (OriginAnswer answer = send(request, "HEAD", Map.of())) {
+            boolean asksToWait = answer.status() == ResponseHead.TOO_MANY_REQUESTS
+                    || (ResponseHead.isTransient(answer.status())
+                            && answer.header("Retry-After").isPresent());
+            if (asksToWait) {
+                throw OriginException.refused(request.url(), answer.head());
             }
-            return body;
+            return answer.head().isWhole() ? Optional.of(answer.head()) : Optional.empty();
         } catch (OriginException e) {
-            answer.close();
+            if (e.getCause() instanceof NoHttpResponseException) {
+                return Optional.empty();
+            }
             throw e;
+        }
+    }
+
+    private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
+        OriginAnswer answer = send(
+                request, "GET", SharingRules.probeHeaders(head.map(response -> rules.describe(request, response))));
+        ResponseHead response = answer.head();
+        if (response.isWhole()) {
+            return keepIfUnshared(opened(request, answer));
+        }
+        answer.close();
+        Optional<Representation> found = Optional.empty();
+        if (response.status() == ResponseHead.PARTIAL_CONTENT) {
+            found = Optional.of(rules.describe(request, response));
+        } else if (response.status() == ResponseHead.NOT_MODIFIED && head.isPresent()) {
+            found = rules.confirm(request, head.get(), response);
+        } else if (!mayRejectProbe(response.status())) {
+            throw OriginException.refused(request.url(), response);
+        }
+        return found.filter(known -> known.restriction().isEmpty()).isPresent()
+                ? new Opened(new OriginContent(request, found.get()), Optional.empty())
+                : keepIfUnshared(get(request));
+    }
+
+    /** Whether the status can be a reaction to the probe's range or precondition, as 416 is for an empty file. */
+    private static boolean mayRejectProbe(int status) {
+        return status == 400 || status == 412 || status == ResponseHead.RANGE_NOT_SATISFIABLE || status == 501;
+    }
+
+    private static Opened keepIfUnshared(Opened opened) {
+        if (opened.content().representation().restriction().isPresent()) {
+            return opened;
+        }
+        opened.body().ifPresent(Origin::close);
+        return new Opened(opened.content(), Optional.empty());
+    }
+
+    /** Closes a body that this class has returned, which never fails. */
+    public static void close(InputStream body) {
+        ((HttpTransport.Body) body).close();
+    }
+
+    /**
+     * Downloads the content as the origin serves it now. The result has a body.
+     *
+     * @throws OriginException if the origin does not serve it
+     */
+    public Opened get(OriginRequest request) throws OriginException {
+        OriginAnswer answer = send(request, "GET", Map.of());
+        boolean isRequestedRange = answer.status() == ResponseHead.PARTIAL_CONTENT && request.isConditional();
+        if (!answer.head().isWhole() && !isRequestedRange) {
+            answer.close();
+            throw OriginException.refused(request.url(), answer.head());
+        }
+        return opened(request, answer);
+    }
+
+    private Opened opened(OriginRequest request, OriginAnswer answer) {
+        Representation representation = rules.describe(request, answer.head());
+        InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
+        return new Opened(new OriginContent(request, representation), Optional.of(body));
+    }
+
+    /**
+     * Downloads exactly this content from an offset on.
+     *
+     * @throws OriginException if the origin does not serve it; {@link OriginException#isChanged} if it cannot prove that it serves the same bytes
+     */
+    public InputStream open(OriginContent content, long offset) throws OriginException {
+        OriginRequest request = content.request();
+        Representation expected = content.representation();
+        for (int attempt = 0; attempt < MATCH_ATTEMPTS && expected.identity().isPresent(); attempt++) {
+            OriginAnswer answer = send(request, "GET", SharingRules.resumeHeaders(expected, offset));
+            ResponseHead response = answer.head();
+            boolean hasContent = response.isWhole() || response.status() == ResponseHead.PARTIAL_CONTENT;
+            long first = response.firstByte().orElse(Long.MAX_VALUE);
+            if (hasContent && first <= offset && expected.isSameAs(rules.describe(request, response))) {
+                return skip(request, answer, offset - first);
+            }
+            answer.close();
+            if (!hasContent && response.status() != ResponseHead.RANGE_NOT_SATISFIABLE) {
+                throw OriginException.refused(request.url(), response);
+            }
+        }
+        throw OriginException.changed(request.url());
+    }
+
+    private static InputStream skip(OriginRequest request, OriginAnswer answer, long bytes) throws OriginException {
+        try {
+            InputStream body = answer.resumableBody();
+            body.skipNBytes(bytes);
+            return body;
         } catch (IOException e) {
             answer.close();
-            throw brokenOff(uri, e);
-        }
-    }
-
-    private static void requireSame(OriginContent content, OriginAnswer answer, long position) throws OriginException {
-        URI uri = content.uri();
-        long bytes;
-        if (answer.status() == PARTIAL) {
-            Matcher range = RANGE.matcher(answer.header("Content-Range").orElse(""));
-            if (!range.matches() || length(uri, range.group("from")) != position) {
-                throw new OriginException(
-                        printed(uri) + " was asked for from byte " + position + " on and sends another part", false);
-            }
-            bytes = length(uri, range.group("total"));
-        } else if (answer.status() == OK) {
-            Optional<String> length = answer.header("Content-Length");
-            bytes = length.isPresent() ? length(uri, length.get()) : content.bytes();
-        } else {
-            throw refused(uri, answer);
-        }
-        // A digest says more than a version, which two servers of one file may give differently.
-        boolean otherVersion = content.options().digest().isEmpty()
-                && content.version().isPresent()
-                && !content.version().equals(version(answer));
-        boolean otherLength = content.hasLength() && bytes != content.bytes();
-        if (otherLength || otherVersion) {
-            throw new OriginException(
-                    printed(uri) + " changed at the server while it was fetched; fetch it again", false);
+            throw e instanceof OriginException known ? known : OriginException.disconnected(request.url(), e);
         }
     }
 
     /**
-     * What the server says to a request, whatever that is; redirects are followed.
+     * Sends one request, follows redirects, and returns the response whatever its status.
      *
      * @param method GET or HEAD
-     * @throws OriginException if there is no answer
+     * @throws OriginException if there is no response
      */
     public OriginAnswer ask(URI uri, FetchOptions options, String method) throws OriginException {
-        return ask(uri, options, method, "");
+        return send(request(uri, options), method, Map.of());
     }
 
     /**
-     * What a server says that another server names, such as one that gives tokens. The same holds for its address as for a redirect.
+     * As {@link #ask} with GET, for a URL that another server named, such as a token service. Its address is guarded like a redirect.
      *
-     * @param server that names it
-     * @param options with headers for the server that is named
-     * @throws OriginException if there is no answer
+     * @param server that named it
      */
     public OriginAnswer askNamedBy(URI server, URI uri, FetchOptions options) throws OriginException {
-        rule.requireRedirect(uri.getHost(), rule.requireTyped(server.getHost()));
-        return ask(uri, options, "GET");
+        OriginRequest request = request(uri, options);
+        Routes.Route route = routes.toNamed(request.url(), routes.toRequested(HttpUrl.of(server)));
+        return new RedirectChain(transport, routes, request, logins).follow("GET", Map.of(), route);
     }
 
-    /** @param range of bytes; empty for all */
-    private OriginAnswer ask(URI typed, FetchOptions options, String method, String range) throws OriginException {
-        boolean isPrivate = rule.requireTyped(typed.getHost());
-        URI at = typed;
-        for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-            OriginAnswer answer = askOnce(typed, at, options, method, range);
-            Optional<String> location = answer.header("Location");
-            if (!REDIRECTS.contains(answer.status()) || location.isEmpty()) {
-                return answer;
-            }
-            answer.close();
-            at = next(at, location.get());
-            isPrivate = rule.requireRedirect(at.getHost(), isPrivate);
-        }
-        throw new OriginException(
-                printed(typed) + " is redirected more than " + REDIRECTS_MAX + " times, perhaps in a circle", false);
+    private OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
+        return new RedirectChain(transport, routes, request, logins)
+                .follow(method, extra, routes.toRequested(request.url()));
     }
 
-    private static URI next(URI at, String location) throws OriginException {
-        try {
-            return requireUri(at.resolve(new URI(location)).toString());
-        } catch (URISyntaxException | IllegalArgumentException e) {
-            throw new OriginException(printed(at) + " redirects to what is no URL of HTTP", false, e);
-        }
-    }
-
-    private static OriginAnswer askOnce(URI typed, URI at, FetchOptions options, String method, String range)
-            throws OriginException {
-        try {
-            HttpURLConnection connection =
-                    (HttpURLConnection) withoutUser(at).toURL().openConnection();
-            connection.setInstanceFollowRedirects(false);
-            connection.setConnectTimeout((int) CONNECT_TIME.toMillis());
-            connection.setReadTimeout((int) SILENCE.toMillis());
-            connection.setRequestMethod(method);
-            connection.setRequestProperty("User-Agent", "banyan");
-            connection.setRequestProperty(ACCEPT, "*/*");
-            // A body that was encoded on the way would have other bytes than others get, and another digest.
-            connection.setRequestProperty("Accept-Encoding", "identity");
-            if (!range.isEmpty()) {
-                connection.setRequestProperty("Range", range);
-            }
-            if (isSameServer(typed, at)) {
-                if (typed.getUserInfo() != null) {
-                    byte[] user = typed.getUserInfo().getBytes(StandardCharsets.UTF_8);
-                    connection.setRequestProperty(
-                            "Authorization", "Basic " + Base64.getEncoder().encodeToString(user));
-                }
-                setHeaders(connection, options);
-            } else {
-                // What kind of answer is wanted is no secret, and some give nothing without it.
-                options.headers().forEach((name, value) -> {
-                    if (name.equalsIgnoreCase(ACCEPT)) {
-                        connection.setRequestProperty(ACCEPT, value);
-                    }
-                });
-            }
-            return new OriginAnswer(connection, connection.getResponseCode(), !typed.equals(at));
-        } catch (SocketTimeoutException e) {
-            throw new OriginException(printed(at) + " does not answer in time", true, e);
-        } catch (OriginException e) {
-            throw e;
-        } catch (IOException e) {
-            throw brokenOff(at, e);
-        }
-    }
-
-    /** The client drops some headers without a word. */
-    private static void setHeaders(HttpURLConnection connection, FetchOptions options) throws OriginException {
-        for (Map.Entry<String, String> header : options.headers().entrySet()) {
-            String name = header.getKey();
-            try {
-                connection.setRequestProperty(name, header.getValue());
-            } catch (IllegalArgumentException e) {
-                throw new OriginException(
-                        "the header '" + name + "' cannot be sent: its value has a line break", false, e);
-            }
-            if (!HIDDEN.contains(name) && connection.getRequestProperty(name) == null) {
-                throw new OriginException("the header '" + name + "' cannot be set; leave it out", false);
-            }
-        }
-    }
-
-    /** Whether what is meant for one server may go to the other address too. */
-    public static boolean isSameServer(URI one, URI other) {
-        return one.getScheme().equalsIgnoreCase(other.getScheme())
-                && one.getHost().equalsIgnoreCase(other.getHost())
-                && one.getPort() == other.getPort();
-    }
-
-    private static URI withoutUser(URI uri) {
-        if (uri.getRawUserInfo() == null && uri.getRawFragment() == null) {
-            return uri;
-        }
-        return URI.create(printed(uri) + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
-    }
-
-    /** An address for people: user, password and parameters may be secrets. */
-    static String printed(URI uri) {
-        String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-        return uri.getScheme() + "://" + uri.getHost() + port + uri.getRawPath();
-    }
-
-    /** Where a redirect led, the next one may lead to another copy: those have the same time more often than the same tag. */
-    private static Optional<String> version(OriginAnswer answer) {
-        Optional<String> tag =
-                answer.header("ETag").filter(text -> !text.startsWith("W/")).map(text -> "etag " + text);
-        Optional<String> time = answer.header("Last-Modified").map(text -> "modified " + text);
-        return answer.isRedirected() ? time.or(() -> tag) : tag.or(() -> time);
-    }
-
-    private static long length(URI uri, String text) throws OriginException {
-        try {
-            long length = Long.parseLong(text);
-            if (length >= 0) {
-                return length;
-            }
-        } catch (NumberFormatException e) {
-            throw new OriginException(printed(uri) + " tells the length '" + text + "'", false, e);
-        }
-        throw new OriginException(printed(uri) + " tells the length " + text, false);
-    }
-
-    private static OriginException refused(URI uri, OriginAnswer answer) {
-        int status = answer.status();
-        String why = switch (status) {
-            case 401, 403 -> ": it wants other credentials; give them with a header";
-            case 404, 410 -> ": there is no such file";
-            default -> "";
-        };
-        return new OriginException(
-                printed(uri) + " answers with status " + status + why,
-                status >= SERVER_ERROR || status == TOO_MANY_REQUESTS,
-                status,
-                answer.header("WWW-Authenticate").orElse(""));
-    }
-
-    /** The connection to a server failed, or broke off. */
-    static OriginException brokenOff(URI uri, IOException fault) {
-        String why = fault.getMessage() == null ? fault.getClass().getSimpleName() : fault.getMessage();
-        return new OriginException(printed(uri) + " cannot be fetched: " + why, true, fault);
+    /** Closes all connections; requests in progress fail. */
+    @Override
+    public void close() {
+        transport.close();
     }
 }

@@ -1,54 +1,62 @@
 package dev.banyan.overlay.origin;
 
-import java.io.FilterInputStream;
-import java.io.IOException;
+import dev.banyan.overlay.origin.core.ResponseHead;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 
-/** What a server says to one request. Its connection is open until it is closed. */
+/** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
-    private final HttpURLConnection connection;
-    private final int status;
-    private final boolean redirected;
+    private final ResponseHead head;
+    private final HttpTransport.Body body;
 
-    /** @param redirected whether another address was asked first */
-    OriginAnswer(HttpURLConnection connection, int status, boolean redirected) {
-        this.connection = connection;
-        this.status = status;
-        this.redirected = redirected;
+    OriginAnswer(ResponseHead head, HttpTransport.Body body) {
+        this.head = head;
+        this.body = body;
     }
 
-    /** Whether another address was asked first, which led here. */
-    boolean isRedirected() {
-        return redirected;
+    ResponseHead head() {
+        return head;
     }
 
-    /** As in 200. */
+    /** The HTTP status. */
     public int status() {
-        return status;
+        return head.status();
     }
 
-    /** The value of a header. */
+    /** The URL that answered, after redirects. Can hold secrets. */
+    public URI uri() {
+        return head.url().toUri();
+    }
+
+    /** The first line of a header. */
     public Optional<String> header(String name) {
-        return Optional.ofNullable(connection.getHeaderField(name));
+        return head.header(name);
     }
 
-    /** The body; to close it closes the answer. A read fails when nothing comes for 10 seconds. */
-    public InputStream body() throws IOException {
-        boolean refused = status >= HttpURLConnection.HTTP_BAD_REQUEST;
-        InputStream body = refused ? connection.getErrorStream() : connection.getInputStream();
-        return new FilterInputStream(body == null ? InputStream.nullInputStream() : body) {
-            /** Without reading to the end, which may be far. */
-            @Override
-            public void close() {
-                connection.disconnect();
-            }
-        };
+    /** All lines of a header. */
+    public List<String> headers(String name) {
+        return head.lines(name);
     }
 
+    /**
+     * The body. Closing it closes the response. A read fails with an {@link OriginException} if the connection breaks before the end of the
+     * body, or after {@code banyan.origin.first-byte-timeout} without data.
+     */
+    public InputStream body() {
+        return body;
+    }
+
+    /** The body of a download that can be resumed, so that a stalled connection is given up sooner. */
+    InputStream resumableBody() {
+        body.resumable();
+        return body;
+    }
+
+    /** Releases the connection, without reading the rest of a long body. */
     @Override
     public void close() {
-        connection.disconnect();
+        body.close();
     }
 }

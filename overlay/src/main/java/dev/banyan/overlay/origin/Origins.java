@@ -37,7 +37,7 @@ public final class Origins implements AutoCloseable {
     public synchronized Origin origin() {
         Origin known = origin;
         if (known == null) {
-            known = new Origin(AddressRule.of(settings.linkLocalHosts()));
+            known = Origin.of(settings);
             origin = known;
         }
         return known;
@@ -50,7 +50,10 @@ public final class Origins implements AutoCloseable {
 
     /** Nothing is fetched any more. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (origin != null) {
+            origin.close();
+        }
         blocking.shutdownNow();
     }
 }

@@ -187,7 +187,7 @@ class GetCommandTest {
             server.file("/changing", CONTENT, "\"1\"");
             assertThat(get(config, server.uri("/changing").toString(), "-o", file.toString()))
                     .isEqualTo(ExitCode.FAILED);
-            assertThat(console.err()).contains("changed at the server");
+            assertThat(console.err()).contains("changed at the");
             assertThat(file).doesNotExist();
         }
         server.eachPart(() -> {});

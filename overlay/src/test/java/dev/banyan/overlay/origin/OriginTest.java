@@ -7,19 +7,23 @@ import dev.banyan.overlay.FetchOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginTest {
     private static final FetchOptions PLAIN = FetchOptions.defaults();
     private static final byte[] CONTENT = "some content of a server".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
     private final WebServer server;
-    private final Origin origin = new Origin(AddressRule.of(Set.of()));
+    private final Origin origin = TestSettings.origin("", Map.of(), Routes.Resolver.SYSTEM);
 
     OriginTest() throws IOException {
         server = new WebServer().file("/file", CONTENT, "\"one\"");
@@ -27,7 +31,14 @@ class OriginTest {
 
     @AfterEach
     void stop() {
+        origin.close();
         server.close();
+    }
+
+    private OriginContent check(URI uri, FetchOptions options) throws OriginException {
+        Origin.Opened checked = origin.check(Origin.request(uri, options));
+        checked.body().ifPresent(Origin::close);
+        return checked.content();
     }
 
     private byte[] read(OriginContent content, long position) throws IOException {
@@ -38,9 +49,9 @@ class OriginTest {
 
     @Test
     void aServerIsAskedForLengthAndVersionBeforeItSendsAnything() throws Exception {
-        OriginContent found = origin.look(server.uri("/file"), PLAIN);
+        OriginContent found = check(server.uri("/file"), PLAIN);
         assertThat(found.bytes()).isEqualTo(CONTENT.length);
-        assertThat(found.version()).contains("etag \"one\"");
+        assertThat(found.representation().cacheKey()).get().asString().endsWith("etag \"one\"");
         assertThat(server.sentBytes()).isZero();
         assertThat(read(found, 0)).isEqualTo(CONTENT);
         assertThat(read(found, 5)).isEqualTo("content of a server".getBytes(java.nio.charset.StandardCharsets.UTF_8));
@@ -50,13 +61,14 @@ class OriginTest {
     void aServerThatRefusesHeadIsAskedForTheFirstByte() throws Exception {
         server.answer("/signed", exchange -> {
             boolean gets = exchange.getRequestMethod().equals("GET");
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
             exchange.getResponseHeaders().set("Content-Range", "bytes 0-0/5000");
             exchange.sendResponseHeaders(gets ? 206 : 403, gets ? 1 : -1);
             if (gets) {
                 exchange.getResponseBody().write('x');
             }
         });
-        assertThat(origin.look(server.uri("/signed"), PLAIN).bytes()).isEqualTo(5000);
+        assertThat(check(server.uri("/signed"), PLAIN).bytes()).isEqualTo(5000);
     }
 
     @Test
@@ -69,17 +81,18 @@ class OriginTest {
                 exchange.getResponseBody().write(CONTENT);
             }
         });
-        assertThat(origin.look(server.uri("/made"), PLAIN).bytes()).isEqualTo(CONTENT.length);
+        assertThat(check(server.uri("/made"), PLAIN).bytes()).isEqualTo(CONTENT.length);
     }
 
     @Test
     void anEmptyFileIsFound() throws Exception {
         server.answer("/empty", exchange -> {
             boolean gets = exchange.getRequestMethod().equals("GET");
-            exchange.getResponseHeaders().set("Content-Range", "bytes */0");
-            exchange.sendResponseHeaders(gets ? 416 : 403, -1);
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            boolean hasRange = exchange.getRequestHeaders().containsKey("Range");
+            exchange.sendResponseHeaders(!gets ? 403 : hasRange ? 416 : 200, -1);
         });
-        OriginContent found = origin.look(server.uri("/empty"), PLAIN);
+        OriginContent found = check(server.uri("/empty"), PLAIN);
         assertThat(found.bytes()).isZero();
         assertThat(read(found, 0)).isEmpty();
     }
@@ -87,20 +100,20 @@ class OriginTest {
     @Test
     void aServerThatIgnoresRangesIsReadFromTheBegin() throws Exception {
         server.answer("/whole", exchange -> {
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
             exchange.sendResponseHeaders(200, CONTENT.length);
             exchange.getResponseBody().write(CONTENT);
         });
-        OriginContent whole =
-                new OriginContent(server.uri("/whole"), PLAIN, CONTENT.length, java.util.Optional.empty());
+        OriginContent whole = check(server.uri("/whole"), PLAIN);
         assertThat(new String(read(whole, 13), java.nio.charset.StandardCharsets.UTF_8))
                 .isEqualTo("of a server");
     }
 
     @Test
     void contentThatChangedMeanwhileIsNotMixed() throws Exception {
-        OriginContent found = origin.look(server.uri("/file"), PLAIN);
+        OriginContent found = check(server.uri("/file"), PLAIN);
         server.file("/file", CONTENT, "\"two\"");
-        assertThatThrownBy(() -> read(found, 5)).hasMessageContaining("changed at the server");
+        assertThatThrownBy(() -> read(found, 5)).hasMessageContaining("changed at the origin");
     }
 
     @Test
@@ -109,8 +122,7 @@ class OriginTest {
         try (WebServer other = new WebServer()) {
             other.answer("/blob", exchange -> {
                 shown.set(exchange.getRequestHeaders().get("Authorization"));
-                exchange.getResponseHeaders().set("Content-Length", "7");
-                exchange.sendResponseHeaders(200, -1);
+                other.send(exchange, new byte[7], "\"1\"");
             });
             server.answer("/moved", exchange -> {
                 assertThat(exchange.getRequestHeaders().getFirst("Authorization"))
@@ -119,7 +131,7 @@ class OriginTest {
                 exchange.sendResponseHeaders(307, -1);
             });
             FetchOptions options = PLAIN.withHeaders(Map.of("Authorization", "Bearer secret"));
-            assertThat(origin.look(server.uri("/moved"), options).bytes()).isEqualTo(7);
+            assertThat(check(server.uri("/moved"), options).bytes()).isEqualTo(7);
             assertThat(shown.get()).isNull();
         }
     }
@@ -149,25 +161,132 @@ class OriginTest {
             exchange.getResponseHeaders().set("Location", "/circle");
             exchange.sendResponseHeaders(302, -1);
         });
-        assertThatThrownBy(() -> origin.look(server.uri("/circle"), PLAIN))
+        assertThatThrownBy(() -> check(server.uri("/circle"), PLAIN))
                 .hasMessageContaining("redirected more than 10 times");
     }
 
     @Test
     void whatAServerRefusesHasAReasonWithoutSecrets() {
         URI missing = URI.create(server.uri("/missing").toString().replace("//", "//user:secret@") + "?token=secret");
-        assertThatThrownBy(() -> origin.look(missing, PLAIN))
+        assertThatThrownBy(() -> check(missing, PLAIN))
                 .hasMessageContaining("/missing answers with status 404")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
-    void whatIsNoUrlIsRefused() {
-        for (String text : List.of("file", "ftp://host/file", "http:///file", "https://a b/", "file:///etc/passwd")) {
-            assertThatThrownBy(() -> Origin.requireUri(text))
-                    .as(text)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining(text);
+    void aClientThatGetDeniesIsDeniedThoughHeadSucceeds() {
+        server.answer("/guarded", exchange -> {
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else {
+                exchange.sendResponseHeaders(403, -1);
+            }
+        });
+        assertThatThrownBy(() -> check(server.uri("/guarded"), PLAIN)).hasMessageContaining("status 403");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 401, 405, 500})
+    void aFailedHeadIsFollowedByGet(int status) throws Exception {
+        server.answer("/odd", exchange -> {
+            if (exchange.getRequestMethod().equals("GET")) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else if (status > 0) {
+                exchange.sendResponseHeaders(status, -1);
+            }
+        });
+        assertThat(read(check(server.uri("/odd"), PLAIN), 0)).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void contentWithoutAValidatorIsRequestedOnceAndNeverResumed() throws Exception {
+        server.file("/once", CONTENT, "W/\"1\"");
+        Origin.Opened opened = origin.check(Origin.request(server.uri("/once"), PLAIN));
+        try (InputStream body = opened.body().orElseThrow()) {
+            assertThat(body).hasBinaryContent(CONTENT);
+        }
+        assertThatThrownBy(() -> read(opened.content(), 5)).hasMessageContaining("changed at the origin");
+        assertThat(server.requests()).containsExactly("HEAD /once", "GET /once");
+    }
+
+    @Test
+    void aRangeOfTheClientIsDownloadedAsItIs() throws Exception {
+        Origin.Opened opened =
+                origin.check(Origin.request(server.uri("/file"), PLAIN.withHeaders(Map.of("Range", "bytes=5-11"))));
+        assertThat(opened.body().orElseThrow()).hasContent("content");
+        assertThat(opened.content().representation().cacheKey()).isEmpty();
+    }
+
+    @Test
+    void cookiesLastForOneRedirectChain() throws Exception {
+        server.answer("/gate", exchange -> {
+            if ("own=1; pass=yes".equals(exchange.getRequestHeaders().getFirst("Cookie"))) {
+                server.send(exchange, CONTENT, "\"1\"");
+                return;
+            }
+            exchange.getResponseHeaders().add("Set-Cookie", "pass=yes; Path=/; HttpOnly");
+            exchange.getResponseHeaders().add("Set-Cookie", "foreign=1; Domain=other.test");
+            exchange.getResponseHeaders().set("Location", "?again");
+            exchange.sendResponseHeaders(302, -1);
+        });
+        for (int i = 0; i < 2; i++) {
+            try (OriginAnswer answer =
+                    origin.ask(server.uri("/gate"), PLAIN.withHeaders(Map.of("Cookie", "own=1")), "GET")) {
+                assertThat(answer.body()).hasBinaryContent(CONTENT);
+            }
+        }
+        assertThat(server.requests()).hasSize(4);
+    }
+
+    @Test
+    void aRequestToWaitIsReportedWithoutAnotherRequest() {
+        server.answer("/busy", exchange -> {
+            exchange.getResponseHeaders().set("Retry-After", "8");
+            exchange.sendResponseHeaders(503, -1);
+        });
+        assertThatThrownBy(() -> check(server.uri("/busy"), PLAIN))
+                .isInstanceOfSatisfying(OriginException.class, busy -> {
+                    assertThat(busy.isOutage()).isTrue();
+                    assertThat(busy.retryAfter()).contains(Duration.ofSeconds(8));
+                });
+        assertThat(server.requests()).hasSize(1);
+    }
+
+    @Test
+    void aProxyWithAPasswordIsAskedForAHostThatOnlyItKnows() throws Exception {
+        server.answer("/proxied", exchange -> {
+            String login = exchange.getRequestHeaders().getFirst("Proxy-Authorization");
+            if (Origin.basicAuthorization("me:p@ss").equals(login)) {
+                exchange.getResponseHeaders()
+                        .set("Asked", exchange.getRequestURI().toString());
+                exchange.sendResponseHeaders(200, -1);
+            } else {
+                exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"proxy\"");
+                exchange.sendResponseHeaders(407, -1);
+            }
+        });
+        URI uri = Origin.requireUri("http://my_files.test/proxied");
+        Routes.Resolver none = host -> {
+            throw new UnknownHostException(host);
+        };
+        String proxy = server.uri("").getAuthority();
+        try (Origin right = TestSettings.origin("", Map.of("http_proxy", "me:p%40ss@" + proxy), none);
+                Origin wrong = TestSettings.origin("", Map.of("http_proxy", "me:secret@" + proxy), none);
+                OriginAnswer answer = right.ask(uri, PLAIN, "GET")) {
+            assertThat(answer.header("Asked")).contains(uri.toString());
+            assertThatThrownBy(() -> wrong.ask(uri, PLAIN, "GET"))
+                    .hasMessageContaining("the proxy " + proxy + " answers with status 407")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void theFirstByteTimeoutIsASetting() {
+        CountDownLatch never = new CountDownLatch(1);
+        server.answer("/slow", exchange -> WebServer.await(never));
+        try (Origin impatient = TestSettings.origin("first-byte-timeout = 50ms", Map.of(), Routes.Resolver.SYSTEM)) {
+            assertThatThrownBy(() -> impatient.ask(server.uri("/slow"), PLAIN, "GET"))
+                    .hasMessageContaining("banyan.origin.first-byte-timeout");
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -75,7 +76,7 @@ public final class WebServer implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
     }
 
-    /** Methods and paths, in order. */
+    /** Methods and paths, in order. A GET of the first byte is listed as PROBE. */
     public List<String> requests() {
         return List.copyOf(requests);
     }
@@ -87,7 +88,8 @@ public final class WebServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
-        requests.add(exchange.getRequestMethod() + " " + path);
+        boolean isProbe = "bytes=0-0".equals(exchange.getRequestHeaders().getFirst("Range"));
+        requests.add((isProbe ? "PROBE" : exchange.getRequestMethod()) + " " + path);
         try (exchange) {
             Answer special = answers.get(path);
             byte[] content = files.get(path);
@@ -101,8 +103,13 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    private void send(HttpExchange exchange, byte[] content, String tag) throws IOException {
+    /** Answers with a file, honouring ranges and {@code If-None-Match}. */
+    public void send(HttpExchange exchange, byte[] content, String tag) throws IOException {
         exchange.getResponseHeaders().set("ETag", tag);
+        if (tag.equals(exchange.getRequestHeaders().getFirst("If-None-Match"))) {
+            exchange.sendResponseHeaders(304, -1);
+            return;
+        }
         Matcher range =
                 RANGE.matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Range")));
         int from = 0;
@@ -132,6 +139,15 @@ public final class WebServer implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.shutdownNow();
+    }
+
+    /** Blocks an answer until the latch opens or the server closes. */
+    public static void await(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** For {@link #eachPart}. */
