@@ -34,6 +34,11 @@ public interface TransferListener {
     /** All of fetched content is here and right, though it may not be durable yet and have its name. On any thread. */
     default void checked() {}
 
+    /** Where downloaded content goes as it arrives. */
+    default ContentSink sink() {
+        return ContentSink.NONE;
+    }
+
     /** What was received is about to get its name; as {@link Naming#about}. */
     default void naming(Path target, Path what, boolean wasThere) throws StoreException {}
 

@@ -62,9 +62,14 @@ final class NodeOptions {
 
     /** What the node keeps of what it fetched; empty if nothing. */
     Optional<ContentStore> store() {
-        Section banyan = Section.at(settings().config(), "banyan");
-        OriginSettings settings = OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"));
+        OriginSettings settings = originSettings();
         return settings.directory().map(directory -> new ContentStore(directory, settings.bytesMax()));
+    }
+
+    /** The node's download settings, with the proxy and CA variables of this process. */
+    OriginSettings originSettings() {
+        Section banyan = Section.at(settings().config(), "banyan");
+        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"));
     }
 
     /** @throws com.typesafe.config.ConfigException if the configuration cannot be read */

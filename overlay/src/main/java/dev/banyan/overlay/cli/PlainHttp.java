@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -72,16 +73,24 @@ final class PlainHttp {
      * @throws IOException as {@link #ask}
      */
     Stream open(URI uri, String token, String json, Duration silence) throws IOException {
+        return open(uri, token, json, silence, Map.of());
+    }
+
+    /** As the other, with additional request headers. */
+    Stream open(URI uri, String token, String json, Duration silence, Map<String, String> headers) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout((int) connectTime.toMillis());
         connection.setReadTimeout((int) silence.toMillis());
         connection.setInstanceFollowRedirects(false);
         connection.setRequestProperty("Authorization", "Bearer " + token);
+        headers.forEach(connection::setRequestProperty);
         post(connection, json.getBytes(StandardCharsets.UTF_8));
         int status = connection.getResponseCode();
         if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
             return new Stream(
-                    status, new ByteArrayInputStream(body(connection).getBytes(StandardCharsets.UTF_8)), name -> "");
+                    status,
+                    new ByteArrayInputStream(body(connection).getBytes(StandardCharsets.UTF_8)),
+                    connection::getHeaderField);
         }
         return new Stream(status, connection.getInputStream(), connection::getHeaderField);
     }

@@ -588,6 +588,11 @@ final class Fetches {
         }
     }
 
+    /** A transfer has ended here. */
+    void ended(TransferHeader header, DirectoryEffect.End end) {
+        ended(header, end.reason(), end.mayReturn());
+    }
+
     /** This node has left the group. */
     void close(String reason) {
         for (Wanted want : wanted.removeAll()) {

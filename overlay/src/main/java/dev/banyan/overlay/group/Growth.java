@@ -1,8 +1,10 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
 import dev.banyan.overlay.origin.Retries;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much of some content can be read at this node, while it comes. The last byte cannot before all of it has been checked. Any thread.
  */
-final class Growth {
+final class Growth implements ContentSink {
     private final long bytes;
     /** Fetches of this node may follow each other, when other members tried in between. */
     private final Retries retries = new Retries();
@@ -37,6 +39,16 @@ final class Growth {
             readableBytes = from.equals(file) ? Math.max(readableBytes, count) : count;
             file = from;
         });
+    }
+
+    @Override
+    public void readable(VerifiedFile from, long count) {
+        reached(from, count);
+    }
+
+    @Override
+    public void complete(VerifiedFile from, boolean digestChecked) {
+        whole();
     }
 
     /** How long its server is asked again. */

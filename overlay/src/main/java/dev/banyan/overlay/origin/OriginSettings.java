@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Settings of {@code banyan.origin}.
@@ -13,6 +14,11 @@ import java.util.Optional;
  */
 public record OriginSettings(Optional<Path> directory, long bytesMax, HttpSettings http) {
     private static final String KEPT_IN_STATE = "content";
+
+    /** With the default HTTP settings. */
+    public OriginSettings(Optional<Path> directory, long bytesMax, Set<String> unused) {
+        this(directory, bytesMax, defaults().http());
+    }
 
     /**
      * Reads and checks the section. Proxy and CA settings default to the environment of this process.

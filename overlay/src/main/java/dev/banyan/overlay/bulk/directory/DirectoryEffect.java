@@ -115,7 +115,17 @@ public sealed interface DirectoryEffect {
      *
      * @param mayReturn an unfinished copy stays for when the source is back
      */
-    record End(TransferId id, String reason, boolean mayReturn) implements DirectoryEffect {
+    record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements DirectoryEffect {
+        /** Without an {@link EndCause}. */
+        public End(TransferId id, String reason, boolean mayReturn) {
+            this(id, reason, mayReturn, Optional.empty());
+        }
+
+        /** Whether the content is not what its key says, so that a partial copy is worthless. */
+        public boolean isWrongContent() {
+            return cause.filter(EndCause.WRONG_CONTENT::equals).isPresent();
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.end(this);

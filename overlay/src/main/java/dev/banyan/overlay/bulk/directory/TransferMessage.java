@@ -64,10 +64,20 @@ public sealed interface TransferMessage {
      *
      * @param sourceGone only because the source has not been in the tree for long: whoever knows a way to it does not believe this, and
      *     who is announced the transfer again begins again. Else for the whole group and for ever, by the word of the source.
+     * @param cause an {@link EndCause}, for decisions; {@code reason} is for people. Earlier releases neither send nor relay it
      */
-    record Ended(TransferId id, String reason, boolean sourceGone) implements TransferMessage {
+    record Ended(TransferId id, String reason, boolean sourceGone, Optional<String> cause) implements TransferMessage {
+        /** Longer codes belong to a later version. */
+        private static final int CAUSE_CHARS_MAX = 64;
+
         public Ended {
             reason = Texts.reason(reason);
+            cause = cause.filter(code -> code.length() <= CAUSE_CHARS_MAX);
+        }
+
+        /** Without a cause code. */
+        public Ended(TransferId id, String reason, boolean sourceGone) {
+            this(id, reason, sourceGone, Optional.empty());
         }
 
         @Override

@@ -1,0 +1,32 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
+
+/** Receives downloaded content from its transfer, for the node's clients and its cache. Called on any thread. */
+public interface ContentSink {
+    /** For transfers whose content no client reads. */
+    ContentSink NONE = new ContentSink() {
+        @Override
+        public void readable(VerifiedFile file, long bytes) {}
+
+        @Override
+        public void complete(VerifiedFile file, boolean digestChecked) {}
+    };
+
+    /**
+     * More of the content can be read. Must not block.
+     *
+     * @param file reads fail once the transfer has ended
+     * @param bytes from the start; a whole number of chunks
+     */
+    void readable(VerifiedFile file, long bytes);
+
+    /**
+     * All chunks have arrived; the file gets its name when this returns. May block.
+     *
+     * @param digestChecked whether the content was compared with the digest in its key, if the key is one
+     * @throws StoreException if the content must not be cached
+     */
+    void complete(VerifiedFile file, boolean digestChecked) throws StoreException;
+}
