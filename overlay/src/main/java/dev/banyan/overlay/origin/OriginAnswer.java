@@ -3,6 +3,8 @@ package dev.banyan.overlay.origin;
 import dev.banyan.overlay.origin.core.ResponseHead;
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,6 +40,11 @@ public final class OriginAnswer implements AutoCloseable {
     /** All lines of a header. */
     public List<String> headers(String name) {
         return head.lines(name);
+    }
+
+    /** How long the origin asks clients to wait. */
+    public Optional<Duration> retryAfter() {
+        return head.retryAfter(Instant.now());
     }
 
     /**
