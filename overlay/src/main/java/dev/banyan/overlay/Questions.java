@@ -2,6 +2,7 @@ package dev.banyan.overlay;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -43,11 +44,16 @@ public interface Questions<Q, A> {
         return ask(question, atMost, selector.restrict(List.of()));
     }
 
+    /** As {@link #ask(Object, Duration, List)}, and also tells a responder that failed from a member that has none. */
+    default CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
+        return ask(question, atMost, members).thenApply(answers -> new QueryResult<>(answers, new TreeMap<>()));
+    }
+
     /**
      * Answers such questions from now on.
      *
      * @param how finds the answer. The node calls it for up to 8 questions at a time, on threads where it may block. If it throws, the node
-     *     logs that and has no answer
+     *     logs that and has no answer; {@link #query} reports the message of an {@link OverlayException}, and the class of any other
      * @return ends that
      * @throws OverlayException if somebody at this node does already
      */

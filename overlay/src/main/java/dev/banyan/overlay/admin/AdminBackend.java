@@ -62,9 +62,10 @@ public interface AdminBackend {
      * Sends a file to all other members of the group.
      *
      * @param file absolute
+     * @param name under which the recipients store it; empty for its own
      * @throws dev.banyan.overlay.OverlayException if it cannot be sent; the message says why
      */
-    SendReport send(Path file, SendOptions options);
+    SendReport send(Path file, Optional<String> name, SendOptions options);
 
     /**
      * Sends the content that comes in as a file to all other members of the group, once all of it is there; see {@link
@@ -162,6 +163,9 @@ public interface AdminBackend {
      * @throws dev.banyan.overlay.OverlayException if they cannot have this name
      */
     Questions<byte[], byte[]> questions(String topic);
+
+    /** Completes when the node has left its group. */
+    CompletionStage<?> left();
 
     /** Whether the node does its work. */
     CompletionStage<Health> health();

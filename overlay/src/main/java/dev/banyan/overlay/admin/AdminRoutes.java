@@ -236,11 +236,12 @@ final class AdminRoutes extends AllDirectives {
     /** All names of a directory are read first, which takes a while if there are many. */
     private Route send(RequestBody.SendOrder order) {
         if (!Files.isDirectory(order.file())) {
-            return complete(Answers.json(StatusCodes.ACCEPTED, backend.send(order.file(), order.options())));
+            return complete(
+                    Answers.json(StatusCodes.ACCEPTED, backend.send(order.file(), order.name(), order.options())));
         }
         return streams.ifRoom(() -> withoutRequestTimeout(() -> completeWithFuture(late.of(
                 CompletableFuture.supplyAsync(
-                        () -> backend.send(order.file(), order.options()),
+                        () -> backend.send(order.file(), order.name(), order.options()),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 Refusals::unanswered))));
     }

@@ -2,8 +2,11 @@ package dev.banyan.overlay.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.QueryResult;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param answers texts by the names of the members; what is no UTF-8 is in base64
  * @param without names of members where nobody answers such questions, or the answer failed
  * @param silent names of members from which nothing came in time
+ * @param failures by member, why the answer failed; these members are in {@code without} too. Omitted if there are none
  * @param error what went wrong: nothing else is there then
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -21,20 +25,23 @@ public record AnswersReport(
         SortedMap<String, String> answers,
         List<String> without,
         List<String> silent,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<String, String> failures,
         @Nullable String error) {
     public AnswersReport {
         answers = Collections.unmodifiableSortedMap(new TreeMap<>(answers));
         without = List.copyOf(without);
         silent = List.copyOf(silent);
+        failures = Collections.unmodifiableSortedMap(new TreeMap<>(Objects.requireNonNullElse(failures, Map.of())));
     }
 
-    static AnswersReport of(GatheredAnswers<byte[]> came) {
+    static AnswersReport of(QueryResult<byte[]> result) {
+        GatheredAnswers<byte[]> came = result.answers();
         SortedMap<String, String> texts = new TreeMap<>();
         came.byMember().forEach((member, value) -> texts.put(member, Answers.shown(value)));
-        return new AnswersReport(texts, came.without(), came.silent(), null);
+        return new AnswersReport(texts, came.without(), came.silent(), result.failures(), null);
     }
 
     static AnswersReport error(String sentence) {
-        return new AnswersReport(new TreeMap<>(), List.of(), List.of(), sentence);
+        return new AnswersReport(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), sentence);
     }
 }

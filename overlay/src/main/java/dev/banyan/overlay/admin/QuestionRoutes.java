@@ -16,6 +16,8 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.BoundedSourceQueue;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Questions to all members over HTTP. Who answers them reads a line for each, and sends the answers one by one. */
@@ -33,11 +35,15 @@ final class QuestionRoutes extends AllDirectives {
     /** Questions that were read and not answered yet, by their ids. */
     private final Map<String, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
 
+    /** Ends the streams of questions normally when the node leaves. */
+    private final SharedKillSwitch left = KillSwitches.shared("questions");
+
     QuestionRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams) {
         this.system = system;
         this.backend = backend;
         this.streams = streams;
         this.keepAlive = HttpSettings.keepAlive(settings);
+        backend.left().thenRun(left::shutdown);
     }
 
     /** Asks; the report is the only line of the answer that is not empty. */
@@ -45,7 +51,7 @@ final class QuestionRoutes extends AllDirectives {
         RequestBody.Question question = RequestBody.question(body);
         return streams.ifRoom(() -> {
             CompletionStage<AnswersReport> report = backend.questions(topic)
-                    .ask(question.text().getBytes(StandardCharsets.UTF_8), question.atMost(), question.to())
+                    .query(question.text().getBytes(StandardCharsets.UTF_8), question.atMost(), question.to())
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
@@ -62,10 +68,12 @@ final class QuestionRoutes extends AllDirectives {
             Questions<byte[], byte[]> questions = backend.questions(topic);
             Map<String, CompletableFuture<byte[]>> own = new ConcurrentHashMap<>();
             AutoCloseable answering = questions.answerLater(question -> asked(question, running.first(), own));
-            Source<QuestionLine, NotUsed> lines = running.second().watchTermination((unused, end) -> {
-                end.whenComplete((done, failure) -> end(answering, own));
-                return streams.counted(unused, end);
-            });
+            Source<QuestionLine, NotUsed> lines = running.second()
+                    .via(left.flow())
+                    .watchTermination((unused, end) -> {
+                        end.whenComplete((done, failure) -> end(answering, own));
+                        return streams.counted(unused, end);
+                    });
             return complete(Answers.lines(lines, LOOK_EVERY));
         });
     }
@@ -84,7 +92,7 @@ final class QuestionRoutes extends AllDirectives {
                 && to.offer(new QuestionLine(id, Answers.shown(question))).isEnqueued();
         if (!isTaken) {
             answer.completeExceptionally(
-                    new OverlayException("who answers is behind by " + WAITING_MAX + " questions"));
+                    new OverlayException("the responder is behind by " + WAITING_MAX + " questions"));
         }
         return answer;
     }
@@ -95,7 +103,7 @@ final class QuestionRoutes extends AllDirectives {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-        own.values().forEach(answer -> answer.completeExceptionally(new OverlayException("who answered has gone")));
+        own.values().forEach(answer -> answer.completeExceptionally(new OverlayException("the responder has stopped")));
     }
 
     /** Answers one of them. */
@@ -108,7 +116,7 @@ final class QuestionRoutes extends AllDirectives {
                     "no question " + BadRequestException.quoted(answer.id()) + " waits for an answer"));
         }
         if (answer.text() == null) {
-            waiting.completeExceptionally(new OverlayException("who answers has none"));
+            waiting.completeExceptionally(new OverlayException(answer.error()));
         } else {
             waiting.complete(answer.text().getBytes(StandardCharsets.UTF_8));
         }

@@ -44,7 +44,7 @@ final class RequestBody {
     private static final String OWNERS = "owners";
     private static final String DRY_RUN = "dryRun";
     private static final Set<String> SEND_FIELDS =
-            Set.of(FILE, LIMIT, TO, WHERE, EXCLUDE, INCLUDE, OWNERS, KEEP_VERSIONS, DRY_RUN);
+            Set.of(FILE, SendRoutes.NAME, LIMIT, TO, WHERE, EXCLUDE, INCLUDE, OWNERS, KEEP_VERSIONS, DRY_RUN);
     private static final String VERSION = "version";
     private static final String ROLLBACK_FORM =
             "; send {}, or {\"version\": \"3f2a91c0\"} for a version that GET /v1/releases tells, and for some members alone"
@@ -81,16 +81,18 @@ final class RequestBody {
     private static final int WITHIN_MILLIS_DEFAULT = 1000;
     private static final String ID = "id";
     private static final String ANSWER = "answer";
+    private static final String ERROR = "error";
     private static final String ANSWER_FORM =
-            "; send {\"id\": \"...\", \"answer\": \"any text\"}, or the id alone if there is none";
+            "; send {\"id\": \"...\", \"answer\": \"any text\"}, or \"error\": \"the cause\" in place of the answer";
     private static final String LIMIT_FORM = "; send {\"limit\": \"40mbit\"}, or \"0\" for no limit";
 
     /**
      * A file to be sent.
      *
+     * @param name under which the recipients store it; empty for its own
      * @param options how, and to whom
      */
-    record SendOrder(Path file, SendOptions options) {}
+    record SendOrder(Path file, Optional<String> name, SendOptions options) {}
 
     /**
      * Content to be fetched.
@@ -113,8 +115,13 @@ final class RequestBody {
      */
     record Question(String text, Duration atMost, List<String> to) {}
 
-    /** @param text null if there is none */
-    record Answer(String id, @Nullable String text) {}
+    /**
+     * The response to a question.
+     *
+     * @param text null if there is none
+     * @param error why there is none
+     */
+    record Answer(String id, @Nullable String text, String error) {}
 
     private RequestBody() {}
 
@@ -134,8 +141,11 @@ final class RequestBody {
 
     /** What {@code {"id": "...", "answer": "any text"}} answers. */
     static Answer answer(byte[] body) {
-        JsonNode object = object(body, Set.of(ID, ANSWER), ANSWER_FORM);
-        return new Answer(text(object, ID, ANSWER_FORM), object.has(ANSWER) ? text(object, ANSWER, ANSWER_FORM) : null);
+        JsonNode object = object(body, Set.of(ID, ANSWER, ERROR), ANSWER_FORM);
+        return new Answer(
+                text(object, ID, ANSWER_FORM),
+                object.has(ANSWER) ? text(object, ANSWER, ANSWER_FORM) : null,
+                object.has(ERROR) ? text(object, ERROR, ANSWER_FORM) : "the responder gave no answer");
     }
 
     /** What {@code {"url": "https://host/file"}} orders; see {@link #FETCH_FORM} for what else may be there. */
@@ -214,7 +224,10 @@ final class RequestBody {
         SendOptions options = (flag(object, DRY_RUN, SEND_FORM) ? plain.asRehearsal() : plain)
                 .withLimit(object.has(LIMIT) ? rate(object, LIMIT, SEND_FORM) : 0)
                 .withDirectory(directory(object));
-        return new SendOrder(file, object.has(TO) ? options.withReceivers(names(object.get(TO), SEND_FORM)) : options);
+        Optional<String> name =
+                object.has(SendRoutes.NAME) ? Optional.of(text(object, SendRoutes.NAME, SEND_FORM)) : Optional.empty();
+        return new SendOrder(
+                file, name, object.has(TO) ? options.withReceivers(names(object.get(TO), SEND_FORM)) : options);
     }
 
     private static DirectoryOptions directory(JsonNode object) {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param receivers how far the receivers are, all together; null unless this node sends the file
  * @param directory whether it is a directory
  * @param growing whether the file is a stream whose end is not known at that node
+ * @param rollback whether it switches a directory to a version that the members have, and carries no content
+ * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
  */
 public record TransferReport(
         String id,
@@ -45,7 +47,9 @@ public record TransferReport(
         @Nullable String outcome,
         @Nullable Receivers receivers,
         boolean directory,
-        boolean growing) {
+        boolean growing,
+        boolean rollback,
+        @Nullable HookLine hook) {
     /** A report that says neither how the transfer ended nor how far its receivers are. */
     public TransferReport(
             String id,
@@ -82,7 +86,9 @@ public record TransferReport(
                 null,
                 null,
                 false,
-                false);
+                false,
+                false,
+                null);
     }
 
     /**
@@ -92,6 +98,9 @@ public record TransferReport(
      * @param verified those that have the whole file
      * @param failed those that failed, left or died
      * @param verifiedBytes bytes verified, over all receivers that are alive
+     * @param hooksRunning those of the verified whose hook has not ended
+     * @param hooksFailed those of the verified whose hook has failed
      */
-    public record Receivers(int members, int verified, int failed, long verifiedBytes) {}
+    public record Receivers(
+            int members, int verified, int failed, long verifiedBytes, int hooksRunning, int hooksFailed) {}
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.admin;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,12 +11,27 @@ import org.jspecify.annotations.Nullable;
  * @param root name of the root that the asked node follows; null before it follows any
  * @param nodes what each member said of itself; by depth, then by name
  * @param silent names of members that did not answer in time
+ * @param lost members that became unreachable in the last 24 hours without leaving, and have not returned
  */
-public record TreeReport(String group, @Nullable String root, List<Node> nodes, List<String> silent) {
+public record TreeReport(String group, @Nullable String root, List<Node> nodes, List<String> silent, List<Lost> lost) {
     public TreeReport {
         nodes = List.copyOf(nodes);
         silent = List.copyOf(silent);
+        // An older node does not send it.
+        lost = List.copyOf(Objects.requireNonNullElse(lost, List.of()));
     }
+
+    /** A tree that has lost no member. */
+    public TreeReport(String group, @Nullable String root, List<Node> nodes, List<String> silent) {
+        this(group, root, nodes, silent, List.of());
+    }
+
+    /**
+     * A member that is presumed dead.
+     *
+     * @param since when the node first found it unreachable; ISO 8601
+     */
+    public record Lost(String name, String since) {}
 
     /**
      * One member.

@@ -3,6 +3,7 @@ package dev.banyan.overlay.cli;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.admin.AnswersReport;
 import dev.banyan.overlay.admin.ConsoleCode;
 import dev.banyan.overlay.admin.JournalEntry;
@@ -163,15 +164,17 @@ final class AdminClient {
      * Has the node send a file or directory to its group.
      *
      * @param file absolute, as the node sees it
-     * @param limit what each node may send of it; empty for no limit
-     * @param to names of the members that are to get it; empty for all
-     * @param directory how, if it is a directory
-     * @param dryRun whether nothing is sent, and members only say what they lack
+     * @param name under which the recipients store it; empty for its own
      */
-    SendReport send(Path file, Optional<BitRate> limit, List<String> to, DirectoryOptions directory, boolean dryRun) {
+    SendReport send(Path file, Optional<String> name, SendOptions options) {
+        List<String> to = options.receivers();
+        DirectoryOptions directory = options.directory();
         Map<String, Object> order = new LinkedHashMap<>();
         order.put("file", file.toString());
-        limit.ifPresent(rate -> order.put("limit", rate.toString()));
+        name.ifPresent(other -> order.put("name", other));
+        if (options.limitBitsPerSecond() > 0) {
+            order.put("limit", new BitRate(options.limitBitsPerSecond()).toString());
+        }
         if (!to.isEmpty()) {
             order.put("to", to);
         }
@@ -187,7 +190,7 @@ final class AdminClient {
         if (directory.keepVersions() != DirectoryOptions.defaults().keepVersions()) {
             order.put("keepVersions", directory.keepVersions());
         }
-        if (dryRun) {
+        if (options.rehearsal()) {
             order.put("dryRun", true);
         }
         try {
@@ -397,10 +400,19 @@ final class AdminClient {
         return report;
     }
 
-    /** Answers a question that the node was asked; null if there is no answer. */
-    void answer(String id, @Nullable String answer) {
-        Map<String, Object> body = answer == null ? Map.of("id", id) : Map.of("id", id, "answer", answer);
-        post(QuestionPath.ANSWERS, body, Nothing.class);
+    /** Answers a question that the node was asked. */
+    void answer(String id, String answer) {
+        post(QuestionPath.ANSWERS, Map.of("id", id, "answer", answer), Nothing.class);
+    }
+
+    /** Tells the member that asked why there is no answer. */
+    void failAnswer(String id, String cause) {
+        try {
+            post(QuestionPath.ANSWERS, Map.of("id", id, "error", cause), Nothing.class);
+        } catch (CommandFailedException e) {
+            // An older node refuses the field.
+            post(QuestionPath.ANSWERS, Map.of("id", id), Nothing.class);
+        }
     }
 
     /** Has the node read its configuration again. */

@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,8 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "answer",
         description = {
             "Runs a program for each question that a running node is asked, until this is interrupted.",
-            "The program is run without a shell. It gets the question on stdin, and what it prints is the answer. If it fails, the node has"
-                    + " none."
+            "The program is run without a shell. It gets the question on stdin, and what it prints is the answer. If it fails, 'banyan ask'"
+                    + " shows the cause. An answer is limited to banyan.state.value-limit (16 KiB by default)."
         })
 public final class AnswerCommand implements Runnable {
     private static final int ANSWER_BYTES_MAX = 32 * 1024;
@@ -85,25 +84,29 @@ public final class AnswerCommand implements Runnable {
     }
 
     private void answer(AdminClient client, QuestionLine question) {
-        String answer = answer(question.question());
         try {
-            client.answer(question.id(), answer);
-        } catch (CommandFailedException e) {
-            console.note("banyan: the answer did not get through: " + e.getMessage());
+            client.answer(question.id(), output(question.question()));
+        } catch (CommandFailedException failure) {
+            console.note("banyan: no answer: " + failure.getMessage());
+            try {
+                client.failAnswer(question.id(), String.valueOf(failure.getMessage()));
+            } catch (CommandFailedException e) {
+                console.note("banyan: the member that asked was not told: " + e.getMessage());
+            }
         }
     }
 
-    /** Null if there is none. */
-    private @Nullable String answer(String question) {
+    /** @throws CommandFailedException if the program gives no usable answer */
+    private String output(String question) {
         long endNanos = System.nanoTime() + within.toNanos();
+        String name = command.get(0);
         Process program;
         try {
             program = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
         } catch (IOException e) {
-            console.note("banyan: cannot run " + command.get(0) + ": " + e.getMessage());
-            return null;
+            throw new CommandFailedException("cannot run " + name + ": " + e.getMessage(), e);
         }
         try {
             CompletableFuture<byte[]> output = new CompletableFuture<>();
@@ -111,29 +114,30 @@ public final class AnswerCommand implements Runnable {
             background(() -> write(program, question));
             byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (answer.length > ANSWER_BYTES_MAX) {
-                console.note(
-                        "banyan: " + command.get(0) + " printed more than " + ANSWER_BYTES_MAX + " bytes: no answer");
-            } else if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw new TimeoutException();
-            } else if (program.exitValue() != 0) {
-                console.note(
-                        "banyan: " + command.get(0) + " ended with exit code " + program.exitValue() + ": no answer");
-            } else {
-                String text = new String(answer, StandardCharsets.UTF_8);
-                return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
+                throw new CommandFailedException("the answer is too long: " + name + " printed more than "
+                        + ANSWER_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
             }
+            if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw new TimeoutException();
+            }
+            if (program.exitValue() != 0) {
+                throw new CommandFailedException(name + " ended with exit code " + program.exitValue());
+            }
+            String text = new String(answer, StandardCharsets.UTF_8);
+            return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
         } catch (TimeoutException e) {
-            console.note("banyan: " + command.get(0) + " took longer than " + within.toMillis() + " ms: no answer");
+            throw new CommandFailedException(
+                    name + " took longer than " + within.toMillis() + " ms (answer --within)", e);
         } catch (ExecutionException e) {
-            console.note("banyan: no answer: " + e.getCause());
+            throw new CommandFailedException("cannot read the output of " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            throw new CommandFailedException("the responder was interrupted", e);
         } finally {
             // What it has started may keep its output open.
             program.descendants().forEach(ProcessHandle::destroyForcibly);
             program.destroyForcibly();
         }
-        return null;
     }
 
     private static void background(Runnable task) {

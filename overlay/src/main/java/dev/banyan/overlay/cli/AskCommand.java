@@ -2,6 +2,7 @@ package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.admin.AnswersReport;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,8 +13,8 @@ import picocli.CommandLine.Parameters;
         name = "ask",
         description = {
             "Asks all members of a running node's group, and prints what they answer.",
-            "'banyan answer' or an application answers at each member. Members that do not answer are named on stderr; if all are, the"
-                    + " command fails."
+            "'banyan answer' or an application answers at each member. Members that fail or do not answer are named on stderr. The exit"
+                    + " code is 0 if at least one member answers."
         })
 public final class AskCommand implements Runnable {
     private final Console console;
@@ -54,16 +55,28 @@ public final class AskCommand implements Runnable {
         } else {
             report.answers().forEach((member, answer) -> console.print(member + ": " + answer.strip()));
         }
-        if (!report.without().isEmpty()) {
-            console.note("banyan: no answer from " + String.join(", ", report.without()));
+        report.failures().forEach((member, cause) -> console.note("banyan: failed on " + member + ": " + cause));
+        List<String> without = report.without().stream()
+                .filter(member -> !report.failures().containsKey(member))
+                .toList();
+        if (!without.isEmpty()) {
+            console.note("banyan: no answer from " + String.join(", ", without));
         }
         if (!report.silent().isEmpty()) {
             console.note(
                     "banyan: no answer within " + within.toMillis() + " ms: " + String.join(", ", report.silent()));
         }
         if (report.answers().isEmpty()) {
-            throw new CommandFailedException("no member has answered; 'banyan answer " + ShellWord.of(topic)
-                    + " -- COMMAND' does, at each that is to");
+            throw new CommandFailedException("no member has answered" + advice(report));
         }
+    }
+
+    private String advice(AnswersReport report) {
+        if (!report.failures().isEmpty()) {
+            return " successfully";
+        }
+        return report.silent().isEmpty()
+                ? "; run 'banyan answer " + ShellWord.of(topic) + " -- COMMAND' on each member that should respond"
+                : " in time; raise --within";
     }
 }

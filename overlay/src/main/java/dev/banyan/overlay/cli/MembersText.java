@@ -37,7 +37,7 @@ final class MembersText {
     /** As in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */
     private static String how(TransferReport transfer) {
         String state = TransferTable.state(transfer);
-        String detail = transfer.detail();
+        String detail = TransferTable.note(transfer);
         return detail.startsWith(state) ? detail : state + (detail.isEmpty() ? "" : ", " + detail);
     }
 
@@ -61,7 +61,7 @@ final class MembersText {
         return switch (member.state()) {
             case "WAITING" -> "not begun";
             case "RECEIVING" -> "receiving";
-            case VERIFIED -> "has it";
+            case VERIFIED -> member.hook() != null && member.hook().state().equals("FAILED") ? "failed" : "has it";
             case "FAILED" -> "failed";
             case "GONE" -> "gone";
             case "LEFT" -> "left";

@@ -3,6 +3,7 @@ package dev.banyan.overlay.cli;
 import dev.banyan.overlay.admin.PublishReport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "publish",
         description = {
-            "Publishes each line of stdin as a message on a topic of a running node's group.",
+            "Publishes a message, or each line of stdin, on a topic of a running node's group.",
             "Takes lines as fast as the slowest subscriber that is waited for. Messages are numbered from 1 with each run."
         })
 public final class PublishCommand implements Runnable {
@@ -31,8 +32,15 @@ public final class PublishCommand implements Runnable {
         all
     }
 
-    @Parameters(paramLabel = "TOPIC", description = "The topic.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "MESSAGE",
+            description = "One message to publish; without it, or with '-', each line of stdin is a message.")
+    private @Nullable String message;
 
     @Option(
             names = "--file",
@@ -71,6 +79,9 @@ public final class PublishCommand implements Runnable {
     @Override
     public void run() {
         Path path = file;
+        if (path != null && message != null) {
+            throw new CommandFailedException("give either MESSAGE or --file, not both", ExitCode.USAGE);
+        }
         if (path != null && !Files.isReadable(path)) {
             throw new CommandFailedException(
                     "cannot read " + path + " (--file): there is no such file, or it is not readable");
@@ -87,10 +98,17 @@ public final class PublishCommand implements Runnable {
                         + targets.where()
                                 .map(where -> "&where=" + TopicPath.encoded(where.toString()))
                                 .orElse(""),
-                path == null ? Lines.of(stdin) : whole(path),
+                path == null ? typed() : whole(path),
                 this::published,
                 "publishing ended");
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
+    }
+
+    private MessageSocket.Messages typed() {
+        String text = message;
+        return text == null || text.equals("-")
+                ? Lines.of(stdin)
+                : to -> to.accept(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static MessageSocket.Messages whole(Path path) {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.admin.ReleasesReport;
 import dev.banyan.overlay.admin.SendReport;
 import dev.banyan.tree.config.BitRate;
@@ -52,7 +53,8 @@ public final class SendCommand implements Runnable {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "With '-': under which name the others receive it, without path.")
+            description =
+                    "The name under which members store the file or directory (default: its own). Required with '-'.")
     private @Nullable String name;
 
     @Option(
@@ -140,6 +142,9 @@ public final class SendCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         SendReport begun = begin(client);
+        if (begun.fileBytes() == 0) {
+            console.note("banyan: " + begun.fileName() + " is empty (0 bytes), and replaces any file of that name");
+        }
         if (dryRun) {
             new RehearsalReport(console, json).follow(client, begun);
             return;
@@ -154,29 +159,26 @@ public final class SendCommand implements Runnable {
     }
 
     private SendReport begin(AdminClient client) {
+        if (file.toString().isEmpty()) {
+            console.note("banyan: FILE is an empty string, which means the working directory; is a variable unset?");
+        }
         boolean piped = file.toString().equals(STDIN);
-        if (piped != (name != null)) {
+        if (name != null && !PipedFile.isName(name)) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    piped
-                            ? "what comes from stdin needs a name: send - --name NAME"
-                            : "--name is for '-' only; a file is received under its own name");
+                    spec.commandLine(), "--name must be a plain name, without path, was '" + name + "'");
+        }
+        if (!piped) {
+            requireNoUrl();
+            DirectoryOptions directory = directory();
+            SendOptions options = new SendOptions(
+                    limit == null ? 0 : limit.bitsPerSecond(), targets.others(console, client), directory, dryRun);
+            return client.send(file.toAbsolutePath().normalize(), Optional.ofNullable(name), options);
         }
         if (name == null) {
-            requireNoUrl();
-            return client.send(
-                    file.toAbsolutePath().normalize(),
-                    Optional.ofNullable(limit),
-                    targets.others(console, client),
-                    directory(),
-                    dryRun);
+            throw new ParameterException(spec.commandLine(), "what comes from stdin needs a name: send - --name NAME");
         }
         if (dryRun) {
             throw new ParameterException(spec.commandLine(), "--dry-run is for files and directories, not for stdin");
-        }
-        if (!PipedFile.isName(name)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--name must be a plain name, without path, was '" + name + "'");
         }
         return PipedFile.send(client, stdin, name, Optional.ofNullable(limit), targets.others(console, client));
     }

@@ -2,6 +2,12 @@ package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.admin.ValueLine;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +25,9 @@ import picocli.CommandLine.Parameters;
             "A value stays while its node is in the group, and for banyan.state.grace after that."
         })
 public final class StateCommand {
+    /** Bounds what is read from a file; the node enforces banyan.state.value-limit. */
+    private static final int VALUE_BYTES_MAX = 1 << 20;
+
     private final Console console;
 
     @Mixin
@@ -93,8 +102,42 @@ public final class StateCommand {
     @Command(name = "put", description = "Writes the node's value in a table, in place of the one before.")
     void put(
             @Parameters(paramLabel = "TABLE", description = "The table; any name.") String table,
-            @Parameters(paramLabel = "VALUE", description = "Any text, such as JSON.") String value) {
-        node.client().putValue(table, value);
+            @Parameters(paramLabel = "VALUE", arity = "0..1", description = "Any text, such as JSON.") @Nullable
+                    String value,
+            @Option(
+                            names = "--file",
+                            paramLabel = "FILE",
+                            description = "Read the value from this UTF-8 file; '-' is stdin.")
+                    @Nullable
+                    Path file) {
+        if (file != null && value == null) {
+            node.client().putValue(table, read(file));
+        } else if (file == null && value != null) {
+            node.client().putValue(table, value);
+            if (value.equals("-")) {
+                console.note("banyan: stored the text '-'; to read the value from stdin, use --file - instead");
+            }
+        } else {
+            throw new CommandFailedException("give either VALUE or --file", ExitCode.USAGE);
+        }
+    }
+
+    private static String read(Path file) {
+        try (InputStream in = file.toString().equals("-") ? new Stdin(System.in) : Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(VALUE_BYTES_MAX + 1);
+            if (bytes.length > VALUE_BYTES_MAX) {
+                throw new CommandFailedException("the value in " + file + " has more than " + VALUE_BYTES_MAX
+                        + " bytes, which exceeds banyan.state.value-limit; use 'banyan send' for files");
+            }
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new CommandFailedException("the value in " + file + " is not UTF-8 text; convert or encode it", e);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot read " + file + " (--file): " + e, e);
+        }
     }
 
     /** Removes the node's value. */

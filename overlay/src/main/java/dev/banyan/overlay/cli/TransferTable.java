@@ -1,5 +1,6 @@
 package dev.banyan.overlay.cli;
 
+import dev.banyan.overlay.admin.HookLine;
 import dev.banyan.overlay.admin.TransferReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class TransferTable {
                     Format.bytes(t.bytesSent()),
                     t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
                     Format.bytes(t.resumedBytes()),
-                    whole ? t.detail() : ""));
+                    whole ? note(t) : ""));
         }
         List<String> lines = table.lines(width);
         return whole ? lines : withNotes(lines, transfers, width);
@@ -54,7 +55,7 @@ final class TransferTable {
         List<String> lines = new ArrayList<>(table.subList(0, 1));
         for (int i = 0; i < transfers.size(); i++) {
             lines.add(table.get(i + 1));
-            String detail = transfers.get(i).detail();
+            String detail = note(transfers.get(i));
             if (!detail.isEmpty()) {
                 lines.addAll(Wrapping.lines(NOTE_INDENT + detail, width, NOTE_INDENT.length()));
             }
@@ -65,6 +66,9 @@ final class TransferTable {
     /** What the node does with it or how it ended, in a word. An earlier version does not tell how it ended. */
     static String state(TransferReport transfer) {
         String outcome = transfer.outcome();
+        if ("COMPLETE".equals(outcome) && hasFailedHook(transfer)) {
+            return "failed";
+        }
         return switch (outcome == null ? transfer.state() : outcome) {
             case "SENDING" -> "sending";
             case "RECEIVING" -> "receiving";
@@ -78,9 +82,34 @@ final class TransferTable {
         };
     }
 
+    private static boolean hasFailedHook(TransferReport transfer) {
+        return (transfer.receivers() != null && transfer.receivers().hooksFailed() > 0)
+                || (transfer.hook() != null && transfer.hook().state().equals("FAILED"));
+    }
+
+    /** Why it failed or ended early, and the hooks that have not succeeded; may be empty. */
+    static String note(TransferReport transfer) {
+        List<String> parts = new ArrayList<>();
+        if (!transfer.detail().isEmpty()) {
+            parts.add(transfer.detail());
+        }
+        TransferReport.Receivers receivers = transfer.receivers();
+        if (receivers != null && receivers.hooksFailed() > 0) {
+            parts.add("hook failed on " + Format.count(receivers.hooksFailed(), "member", "members"));
+        }
+        if (receivers != null && receivers.hooksRunning() > 0) {
+            parts.add("hook not finished on " + Format.count(receivers.hooksRunning(), "member", "members"));
+        }
+        HookLine own = transfer.hook();
+        if (own != null && !own.state().equals("WORKED")) {
+            parts.add(own.state().equals("RUNNING") ? "hook not finished" : "hook failed: " + HookText.of(own));
+        }
+        return String.join("; ", parts);
+    }
+
     /** A stream that has not ended has a plus behind what has come of it. */
     static String size(TransferReport transfer) {
-        return Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
+        return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
     }
 
     /** How much of the file is where it is to go: at all receivers, or at this one. */

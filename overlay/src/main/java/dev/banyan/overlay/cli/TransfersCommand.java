@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
             "Lists the transfers that a running node takes part in and the last that have ended, the oldest first. 'banyan transfers show'"
                     + " tells of each member.",
             "state is what the node does with the file, or how it ended: complete, partial (some members do not have it), nobody (there"
-                    + " was no other member), cancelled or failed. At the node that sends the file, done and 'have it' are about all"
+                    + " was no other member), cancelled or failed (also if a hook failed). At the node that sends the file, done and 'have it' are about all"
                     + " receivers; at the others, done is what is here.",
             "A narrow terminal shows fewer columns; a pipe gets all. received and sent are payload bytes over links since the node started; resumed is what it had before that; limit is"
                     + " what each node may send of the file. rejected, if there are any, are chunks that came damaged and were"

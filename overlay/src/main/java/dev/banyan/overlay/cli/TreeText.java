@@ -31,6 +31,9 @@ final class TreeText {
         if (!report.silent().isEmpty()) {
             lines.addAll(Wrapping.lines("no answer from: " + String.join(", ", report.silent()), width, 2));
         }
+        report.lost()
+                .forEach(lost -> lines.addAll(
+                        Wrapping.lines("unreachable since " + lost.since() + ": " + lost.name(), width, 2)));
         if (lines.isEmpty()) {
             lines.add("no tree yet in group " + report.group());
         }

@@ -37,6 +37,7 @@ import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.release.AttributeCheck;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -44,6 +45,7 @@ import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.tree.protocol.NodeId;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -312,6 +314,11 @@ public final class GroupMember implements Group {
         }
 
         @Override
+        public void failed(long id, String reason) {
+            loop().later(() -> loop().tell((core, now) -> core.answerFailed(now, id, reason)));
+        }
+
+        @Override
         public Collection<String> members() {
             return memberNames();
         }
@@ -485,6 +492,25 @@ public final class GroupMember implements Group {
     @Override
     public Transfer send(Path file, SendOptions options) {
         return life.send(file, options);
+    }
+
+    @Override
+    public Transfer send(Path file, String fileName, SendOptions options) {
+        return life.send(file, fileName, options);
+    }
+
+    /**
+     * Sends for an operator, who is also warned about the attributes of a single file. That check starts a process, which applications that send
+     * many small files should not pay for.
+     *
+     * @param fileName empty for the file's own name
+     */
+    public Transfer sendWithWarnings(Path file, Optional<String> fileName, SendOptions options) {
+        Transfer transfer = fileName.map(other -> send(file, other, options)).orElseGet(() -> send(file, options));
+        if (transfer instanceof OutgoingTransfer outgoing && Files.isRegularFile(file)) {
+            outgoing.note(AttributeCheck.ofFile(file));
+        }
+        return transfer;
     }
 
     @Override

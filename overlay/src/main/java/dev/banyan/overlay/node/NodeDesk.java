@@ -38,6 +38,7 @@ import dev.banyan.overlay.group.GroupMember;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,6 +51,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
@@ -64,11 +66,13 @@ import org.slf4j.LoggerFactory;
 /** What the admin interface of a standalone node asks and orders, answered by the node. Any thread. */
 final class NodeDesk implements AdminBackend {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDesk.class);
+    private static final int WATCH_SECONDS = 2;
 
     private final OverlayNode node;
     private final GroupMember group;
     private final Supplier<ReloadReport> reload;
     private final SentFiles sent;
+    private final LostMembers lost = new LostMembers();
 
     /** @param reload reads the configuration again; may block */
     NodeDesk(OverlayNode node, GroupMember group, Supplier<ReloadReport> reload) {
@@ -77,6 +81,23 @@ final class NodeDesk implements AdminBackend {
         this.reload = reload;
         this.sent = new SentFiles(
                 node.name(), group, node.settings().group().directory().endedMax());
+        watchMembers();
+    }
+
+    /** The cluster forgets a dead member after banyan.membership.down-after, whether or not a console was open to see it. */
+    private void watchMembers() {
+        if (!node.ended().toCompletableFuture().isDone()) {
+            node.cluster().whenComplete((cluster, failure) -> {
+                if (cluster != null) {
+                    lost.observe(
+                            Instant.now(),
+                            cluster.members(),
+                            group.members().stream().map(MemberInfo::name).toList());
+                }
+                CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS)
+                        .execute(this::watchMembers);
+            });
+        }
     }
 
     @Override
@@ -90,10 +111,10 @@ final class NodeDesk implements AdminBackend {
 
     @Override
     public CompletionStage<TreeReport> tree() {
-        return group.survey().thenApply(NodeDesk::tree);
+        return group.survey().thenApply(this::tree);
     }
 
-    private static TreeReport tree(TreeSurvey survey) {
+    private TreeReport tree(TreeSurvey survey) {
         Map<String, TreeSurvey.Member> members = new TreeMap<>();
         survey.members().forEach(member -> members.put(member.name(), member));
         List<TreeReport.Node> nodes = new ArrayList<>();
@@ -101,7 +122,10 @@ final class NodeDesk implements AdminBackend {
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
-        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent());
+        List<TreeReport.Lost> gone = lost.all().stream()
+                .filter(member -> !members.containsKey(member.name()))
+                .toList();
+        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
 
     /** Steps up to a node without a parent that says it is attached; -1 if there is no way. */
@@ -184,11 +208,19 @@ final class NodeDesk implements AdminBackend {
                 t.detail(),
                 t.outcome().map(Enum::name).orElse(null),
                 t.receivers()
-                        .map(r ->
-                                new TransferReport.Receivers(r.members(), r.verified(), r.failed(), r.verifiedBytes()))
+                        .map(r -> new TransferReport.Receivers(
+                                r.members(),
+                                r.verified(),
+                                r.failed(),
+                                r.verifiedBytes(),
+                                r.hooks().running(),
+                                r.hooks().failed()))
                         .orElse(null),
                 t.isDirectory(),
-                t.growing());
+                t.growing(),
+                // The table of a directory that is sent is never empty.
+                t.isDirectory() && t.fileBytes() == 0,
+                t.hook().map(HookLine::of).orElse(null));
     }
 
     @Override
@@ -222,8 +254,12 @@ final class NodeDesk implements AdminBackend {
     }
 
     @Override
-    public SendReport send(Path file, SendOptions options) {
-        return sent.remember(group.send(file, options), file.toString(), String.valueOf(file.getFileName()), options);
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        return sent.remember(
+                group.sendWithWarnings(file, name, options),
+                file.toString(),
+                name.orElse(String.valueOf(file.getFileName())),
+                options);
     }
 
     @Override
@@ -370,6 +406,11 @@ final class NodeDesk implements AdminBackend {
     @Override
     public Questions<byte[], byte[]> questions(String topic) {
         return group.questions(topic, TopicCodec.bytes(), TopicCodec.bytes());
+    }
+
+    @Override
+    public CompletionStage<?> left() {
+        return group.stopped();
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class QuestionDesk {
         /** Answers what this node was asked. */
         void answered(long id, Optional<Value> answer);
 
+        /** This node's responder has failed, for a reason that the member that asked may see. */
+        void failed(long id, String reason);
+
         /** Names of all members that are known now. */
         Collection<String> members();
 
@@ -60,10 +63,10 @@ public final class QuestionDesk {
     /**
      * All answers as they came.
      *
-     * @param byMember empty of a member that has none
+     * @param byMember the response of each member that sent one
      * @param silent those that were asked and said nothing
      */
-    record Gathered(Map<String, Optional<Value>> byMember, List<String> silent) {}
+    record Gathered(Map<String, StateMessage.Answer> byMember, List<String> silent) {}
 
     /** Somebody at this node who answers questions of one topic. */
     interface Answerer {
@@ -81,6 +84,8 @@ public final class QuestionDesk {
 
     /** So that they go into one message. */
     private static final int NAMES_CHARS_MAX = 10_000;
+
+    private static final int FAILURE_CHARS_MAX = 300;
 
     private static final int THREADS = 8;
     private static final int WAITING_MAX = 1000;
@@ -104,7 +109,7 @@ public final class QuestionDesk {
     }
 
     private record Waiting(
-            Collection<String> asked, Map<String, Optional<Value>> came, CompletableFuture<Gathered> answer) {}
+            Collection<String> asked, Map<String, StateMessage.Answer> came, CompletableFuture<Gathered> answer) {}
 
     private final Group group;
     private final int questionBytesMax;
@@ -201,20 +206,33 @@ public final class QuestionDesk {
         try {
             answer = answerer.answer(question);
         } catch (RejectedExecutionException e) {
-            LOG.warn("this node has more than {} questions to answer, and answers no more", WAITING_MAX);
-            answer = CompletableFuture.completedFuture(Optional.empty());
+            answer = CompletableFuture.failedFuture(
+                    new OverlayException("more than " + WAITING_MAX + " questions are waiting for an answer"));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
         answer.whenComplete((value, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof OverlayException) {
+            if (cause == null) {
+                group.answered(id, value);
+            } else if (cause instanceof OverlayException) {
                 LOG.warn("a question of {} has no answer here: {}", topic, cause.getMessage());
-            } else if (cause != null) {
+                group.failed(id, printable(String.valueOf(cause.getMessage())));
+            } else {
                 LOG.warn("a question of {} has no answer here", topic, cause);
+                // The message of an application's exception may contain secrets.
+                group.failed(id, "the responder threw " + cause.getClass().getName() + "; see that node's log");
             }
-            group.answered(id, failure == null ? value : Optional.empty());
         });
+    }
+
+    /** One short line, safe for messages and terminals. */
+    static String printable(String reason) {
+        return reason.codePoints()
+                .limit(FAILURE_CHARS_MAX)
+                .map(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
     }
 
     /** Members have answered; see {@link dev.banyan.overlay.state.core.StateActions#questionAnswered}. */
@@ -231,7 +249,7 @@ public final class QuestionDesk {
             }
         };
         synchronized (waiting) {
-            answers.forEach(answer -> waiting.came().put(answer.member(), answer.value()));
+            answers.forEach(answer -> waiting.came().put(answer.member(), answer));
         }
         if (last && open.remove(id, waiting)) {
             // Never the event loop: whoever waits may do anything then.

@@ -2,6 +2,7 @@ package dev.banyan.overlay.state;
 
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.QueryResult;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.state.core.Value;
@@ -35,14 +36,22 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public CompletionStage<GatheredAnswers<A>> ask(Q question, Duration atMost, List<String> members) {
+        return query(question, atMost, members).thenApply(QueryResult::answers);
+    }
+
+    @Override
+    public CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
         Value asked = desk.checked(questions.encode(question, aQuestion()), has -> "the question has " + has);
         return desk.ask(topic, asked, atMost, members).thenApply(this::read);
     }
 
-    private GatheredAnswers<A> read(QuestionDesk.Gathered gathered) {
+    private QueryResult<A> read(QuestionDesk.Gathered gathered) {
         SortedMap<String, A> byMember = new TreeMap<>();
         List<String> without = new ArrayList<>();
-        gathered.byMember().forEach((member, value) -> {
+        SortedMap<String, String> failures = new TreeMap<>();
+        gathered.byMember().forEach((member, answer) -> {
+            answer.failure().ifPresent(reason -> failures.put(member, QuestionDesk.printable(reason)));
+            Optional<Value> value = answer.value();
             if (value.isEmpty()) {
                 without.add(member);
             } else {
@@ -50,11 +59,12 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
                     byMember.put(member, answers.decode(value.get(), "the answer of " + member + " to " + aQuestion()));
                 } catch (OverlayException e) {
                     LOG.warn("{}", e.getMessage());
+                    failures.put(member, String.valueOf(e.getMessage()));
                     without.add(member);
                 }
             }
         });
-        return new GatheredAnswers<>(byMember, without, gathered.silent());
+        return new QueryResult<>(new GatheredAnswers<>(byMember, without, gathered.silent()), failures);
     }
 
     private String aQuestion() {

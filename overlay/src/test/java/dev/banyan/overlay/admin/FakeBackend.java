@@ -220,8 +220,9 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public SendReport send(Path file, SendOptions options) {
-        calls.add("send " + file + (options.limitBitsPerSecond() == 0 ? "" : " at " + options.limitBitsPerSecond())
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        calls.add("send " + file + name.map(other -> " as " + other).orElse("")
+                + (options.limitBitsPerSecond() == 0 ? "" : " at " + options.limitBitsPerSecond())
                 + receivers(options)
                 + (options.directory().equals(DirectoryOptions.defaults()) ? "" : " " + options.directory()));
         return send.get();
@@ -323,6 +324,11 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
+    public CompletionStage<?> left() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
     public Set<String> membersWithKnownLabels() {
         return groupMembers().stream().map(MemberInfo::name).collect(Collectors.toSet());
     }
@@ -358,6 +364,11 @@ final class FakeBackend implements AdminBackend {
         @Override
         public void ask(StateMessage.Asked question, Collection<String> members) {
             questions.asked(question.id(), question.topic(), question.question());
+        }
+
+        @Override
+        public void failed(long id, String reason) {
+            questions.answers(id, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.of(reason))), true);
         }
 
         @Override

@@ -219,6 +219,31 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    void aDirectoryAndAFileArriveUnderTheGivenName() throws IOException {
+        Path dist = Files.createDirectory(directory.resolve("dist"));
+        Path file = Files.writeString(dist.resolve("version"), "good");
+        assertThat(send(new TestConsole(), "", dist.toString(), "--name", "renamed"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(send(new TestConsole(), "", file.toString(), "--name", "renamed.txt"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(received().resolve("renamed/version")).hasContent("good");
+        assertThat(received().resolve("renamed.txt")).hasContent("good");
+        assertThat(received().resolve("dist")).doesNotExist();
+    }
+
+    @Test
+    void aMessageCanBeGivenAsAnArgument() {
+        TestConsole reader = new TestConsole();
+        CompletableFuture<Integer> reading =
+                CompletableFuture.supplyAsync(() -> subscribe(reader, "typed", "--count", "1"), THREADS);
+        await().until(() -> reader.err().contains("subscribed to typed"));
+        assertThat(publish(new TestConsole(), "unread\n", "typed", "hello", "--ack", "all"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.OK);
+        assertThat(reader.out()).isEqualTo("hello\n");
+    }
+
+    @Test
     void publishingToNobodyFailsAndNamesWhatStandsForNoMember() {
         TestConsole writer = new TestConsole();
         assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);
@@ -515,9 +540,9 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void stdinWithoutANameAndANameWithoutStdinAreWrongUsage() {
+    void stdinWithoutANameAndANameWithAPathAreWrongUsage() {
         assertUsage("what comes from stdin needs a name", "-");
-        assertUsage("--name is for '-' only", "README.md", "--name", "a");
+        assertUsage("--name must be a plain name", "README.md", "--name", "../a");
         for (String wrong : List.of("../a", "/a", "a/", "a/b", "..", ".", " ", "a\0")) {
             assertUsage("--name must be a plain name", "-", "--name", wrong);
         }

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,15 +155,21 @@ class StateCommandTest {
         TestConsole answering = new TestConsole();
         String script =
                 "read text; case $text in hang) exec >&-; sleep 60;; flood) head -c 100000 /dev/zero | tr '\\0' x;;"
-                        + " fail) exit 3;; *) echo fine;; esac";
+                        + " long) printf %020000d 0;; fail) exit 3;; *) echo fine;; esac";
         Thread answerer = new Thread(() -> answering.run(
                 "answer", "odd", "--within", "2s", "--node", config("b").toString(), "--", "sh", "-c", script));
         answerer.setDaemon(true);
         answerer.start();
         await().until(() -> answering.err().contains("answers questions of odd"));
-        for (String text : List.of("hang", "flood", "fail")) {
-            command(ExitCode.FAILED, "a", Stream.of("ask", "odd", text, "--to", "b", "--within", "1m"));
-        }
+        Map.of("hang", "took longer", "flood", "too long", "long", "20000 bytes", "fail", "exit code 3")
+                .forEach((text, cause) -> assertThat(command(
+                                        ExitCode.FAILED,
+                                        "a",
+                                        Stream.of("ask", "odd", text, "--to", "b", "--within", "1m"))
+                                .err())
+                        .contains("failed on b: ")
+                        .containsAnyOf(cause, "took longer")
+                        .doesNotContain("banyan answer", "no answer from"));
         // A busy machine may need longer than the two seconds for any program.
         await().until(() -> answered("odd").contains("b: fine"));
         assertThat(answering.err()).contains("took longer than 2000 ms");
@@ -190,6 +198,28 @@ class StateCommandTest {
         assertThat(command(ExitCode.FAILED, "a", Stream.of("answer", "any", "--", "/no/such/program"))
                         .err())
                 .contains("there is no program /no/such/program");
+    }
+
+    @Test
+    void aValueComesFromAFileAndADashIsStoredWithAWarning() throws IOException {
+        Path file = Files.writeString(directory.resolve("value"), "from a file");
+        run(ExitCode.OK, "a", "put", "filed", "--file", file.toString());
+        await().until(() -> run(ExitCode.OK, "a", "get", "filed").out().contains("from a file"));
+        assertThat(run(ExitCode.OK, "a", "put", "filed", "-").err()).contains("--file -");
+        run(ExitCode.USAGE, "a", "put", "filed");
+    }
+
+    @Test
+    void answerEndsNormallyWhenItsNodeStops() throws IOException {
+        TestConsole answering = new TestConsole();
+        StandaloneNode alone = start("alone", "");
+        CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
+                () -> answering.run("answer", "any", "--node", config("alone").toString(), "--", "true"),
+                task -> new Thread(task).start());
+        await().until(() -> answering.err().contains("answers questions"));
+        alone.close();
+        await().until(exitCode::isDone);
+        assertThat(exitCode.join()).as(answering.err()).isEqualTo(ExitCode.OK);
     }
 
     @Test

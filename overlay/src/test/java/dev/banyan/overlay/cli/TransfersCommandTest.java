@@ -13,12 +13,12 @@ class TransfersCommandTest extends AdminCommandTest {
                     + "\"verifiedBytes\":128700000,\"resumedBytes\":0,\"state\":\"COMPLETE\",\"bytesReceived\":128900000,"
                     + "\"duplicateBytes\":200000,\"rejectedChunks\":0,\"bytesSent\":257400000,\"limitBitsPerSecond\":40000000,\"links\":2,\"longestStallMillis\":12.5,"
                     + "\"detail\":\"\",\"outcome\":\"PARTIAL\","
-                    + "\"receivers\":{\"members\":3,\"verified\":2,\"failed\":1,\"verifiedBytes\":257400000},\"directory\":false,\"growing\":false}";
+                    + "\"receivers\":{\"members\":3,\"verified\":2,\"failed\":1,\"verifiedBytes\":257400000,\"hooksRunning\":0,\"hooksFailed\":0},\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null}";
     private static final String FAILED =
             "{\"id\":\"node-22/17/1\",\"source\":\"node-22\",\"fileName\":\"a\",\"fileBytes\":1000,"
                     + "\"verifiedBytes\":999,\"resumedBytes\":500,\"state\":\"FAILED\",\"bytesReceived\":499,"
                     + "\"duplicateBytes\":0,\"rejectedChunks\":0,\"bytesSent\":0,\"limitBitsPerSecond\":0,\"links\":0,\"longestStallMillis\":0.0,"
-                    + "\"detail\":\"no space left\",\"outcome\":null,\"receivers\":null,\"directory\":false,\"growing\":false}";
+                    + "\"detail\":\"no space left\",\"outcome\":null,\"receivers\":null,\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null}";
 
     private static final String SENT =
             "{\"id\":\"node-1/17/1\",\"fileName\":\"a\",\"fileBytes\":1,\"members\":1,\"verified\":0,"
@@ -38,6 +38,24 @@ class TransfersCommandTest extends AdminCommandTest {
                                 + "    0 bytes",
                         "node-22/17/1  a          failed   99 %             1.0 kB  499 bytes   0 bytes            -"
                                 + "  500 bytes  no space left");
+    }
+
+    @Test
+    void aFailedHookShowsAsFailedOnTheSenderAndOnTheRecipient() {
+        String sent = COMPLETE.replace("PARTIAL", "COMPLETE").replace("\"hooksFailed\":0", "\"hooksFailed\":1");
+        String received = FAILED.replace("FAILED", "COMPLETE")
+                .replace("\"outcome\":null", "\"outcome\":\"COMPLETE\"")
+                .replace("no space left", "")
+                .replace("\"rollback\":false", "\"rollback\":true")
+                .replace(
+                        "\"hook\":null",
+                        "\"hook\":{\"state\":\"FAILED\",\"exitCode\":3,\"output\":[\"no such service\"]}");
+        answer(sent + "," + received);
+
+        assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(recorded.out())
+                .contains("README.md  failed", "hook failed on 1 member", "rollback", "exit code 3: no such service")
+                .doesNotContain("complete");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.banyan.overlay.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.Key;
 import dev.banyan.overlay.state.core.Presence;
@@ -44,6 +45,15 @@ class StateJacksonModuleTest {
     @MethodSource("messages")
     void whatIsWrittenIsRead(StateMessage message) throws IOException {
         assertThat(CODEC.decode(CODEC.encode(message))).isEqualTo(message);
+    }
+
+    @Test
+    void anAnswerWithoutTheFailureFieldIsRead() throws IOException {
+        byte[] older = new CBORMapper()
+                .writeValueAsBytes(List.of("V.Answers", List.of(1, 2, List.of(Arrays.asList("a", null)), true)));
+        assertThat(CODEC.decode(older))
+                .isEqualTo(
+                        new StateMessage.Answers(1, 2, List.of(new StateMessage.Answer("a", Optional.empty())), true));
     }
 
     @Test

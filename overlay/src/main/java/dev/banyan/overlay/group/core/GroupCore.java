@@ -346,6 +346,13 @@ public final class GroupCore {
         finish();
     }
 
+    /** This node's responder has failed. */
+    public void answerFailed(long now, long id, String reason) {
+        begin(now);
+        values().answerFailed(now, id, reason);
+        finish();
+    }
+
     /** There are none before somebody writes one, so that a group without them costs nothing. */
     private StateCore values() {
         StateCore there = state;

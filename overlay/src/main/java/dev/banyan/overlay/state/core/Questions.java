@@ -130,12 +130,12 @@ final class Questions {
     }
 
     /** This node has answered. */
-    void answered(long nowNanos, long id, Optional<Value> value) {
+    void answered(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
         Heard known = heard.get(id);
         if (known == null || known.answer != null) {
             return;
         }
-        StateMessage.Answer answer = new StateMessage.Answer(self, value);
+        StateMessage.Answer answer = new StateMessage.Answer(self, value, failure);
         known.answer = answer;
         for (Open here : List.copyOf(open.values())) {
             if (here.wave.id() == id && here.waitsForHost) {
@@ -204,7 +204,8 @@ final class Questions {
         for (StateMessage.Answer answer : gathered) {
             int more = StateCore.KEY_BYTES
                     + WireBytes.of(answer.member())
-                    + answer.value().map(value -> value.bytes().length).orElse(0);
+                    + answer.value().map(value -> value.bytes().length).orElse(0)
+                    + answer.failure().map(WireBytes::of).orElse(0);
             if (!some.isEmpty() && bytes + more > messageBytes) {
                 actions.send(asker.link, new StateMessage.Answers(wave.id(), wave.number(), some, false));
                 some.clear();

@@ -111,7 +111,12 @@ public final class StateCore {
      * @param answer empty if nobody here answers such questions
      */
     public void answered(long now, long id, Optional<Value> answer) {
-        questions.answered(now, id, answer);
+        questions.answered(now, id, answer, Optional.empty());
+    }
+
+    /** This node's responder has failed; the member that asked learns the reason. */
+    public void answerFailed(long now, long id, String reason) {
+        questions.answered(now, id, Optional.empty(), Optional.of(reason));
     }
 
     /** All entries of an owner. */

@@ -150,8 +150,18 @@ public sealed interface StateMessage {
         }
     }
 
-    /** @param value empty if nobody there answers such questions */
-    record Answer(String member, Optional<Value> value) {}
+    /**
+     * One member's response.
+     *
+     * @param value empty if the member has no responder for the topic, or its responder failed
+     * @param failure why its responder failed; older nodes neither send nor relay it
+     */
+    record Answer(String member, Optional<Value> value, Optional<String> failure) {
+        /** A response that is no failure. */
+        public Answer(String member, Optional<Value> value) {
+            this(member, value, Optional.empty());
+        }
+    }
 
     /** One method per kind. */
     interface Visitor {

@@ -79,7 +79,9 @@ function open({ readOnly }) {
     let shown = transfers;
 
     const showFiles = async () => {
-        group.files(await transfers.poll());
+        const running = await transfers.poll();
+        group.files(running, performance.now());
+        at("routes").hidden = running.length === 0;
         if (group.members.size) tree.update(group);
     };
 
@@ -132,6 +134,7 @@ function open({ readOnly }) {
             [
                 `group ${status.group}`,
                 members ? format.count(members, "member", "members") : "",
+                group.lost.length ? `${group.lost.length} unreachable` : "",
                 `runs for ${format.longTime(Math.floor(status.uptimeSeconds))}`,
                 status.place.attached ? "" : "looks for a parent",
                 state,
@@ -151,6 +154,7 @@ function open({ readOnly }) {
         const apart = [
             group.adrift.length ? `Under no root: ${group.adrift.map((m) => m.name).join(", ")}` : "",
             group.silent.length ? `No answer from: ${group.silent.join(", ")}` : "",
+            group.lost.length ? `Unreachable: ${group.lost.map((m) => `${m.name} (since ${format.time(m.since)})`).join(", ")}` : "",
         ];
         say(at("apart"), apart.filter(Boolean).join(". "));
         if (known !== group.members.size) list(names, [...group.members.keys()], String, (name) => h("option", { value: name }), () => {});

@@ -23,6 +23,15 @@ const OUTCOMES = { COMPLETE: "complete", PARTIAL: "some do not have it", NOBODY:
 const byName = new Intl.Collator("en", { numeric: true });
 const runs = (transfer) => transfer.outcome === null;
 const isOwn = (transfer) => transfer.receivers !== null;
+const hookFailed = ({ hook }) => hook?.state === "FAILED";
+const hasFailedHook = (transfer) => hookFailed(transfer) || transfer.receivers?.hooksFailed > 0;
+
+/** A hook that has not succeeded, with its last line of output; otherwise empty. */
+function hookText({ hook }) {
+    if (hook?.state === "RUNNING") return "hook running";
+    if (hook?.state !== "FAILED") return "";
+    return ["hook failed", hook.exitCode === null ? "" : `exit code ${hook.exitCode}`, hook.output.at(-1)].filter(Boolean).join(": ");
+}
 
 /** Bytes that are there and bytes that there will be: at all receivers together, or here. */
 function done(transfer) {
@@ -114,12 +123,12 @@ export class TransfersView {
         const [toggle, more] = item.children;
         const [name, size, progress, state] = toggle.children;
         say(name, transfer.fileName + (transfer.directory ? "/" : ""));
-        say(size, transfer.growing ? "still growing" : format.bytes(transfer.fileBytes));
+        say(size, transfer.rollback ? "rollback" : transfer.growing ? "still growing" : format.bytes(transfer.fileBytes));
         const [part, whole] = done(transfer);
         bar(progress, part, whole);
         progress.hidden = !runs(transfer);
         say(state, this.#state(transfer, part, whole));
-        state.className = `state${["PARTIAL", "FAILED"].includes(transfer.outcome) ? " bad" : ""}`;
+        state.className = `state${["PARTIAL", "FAILED"].includes(transfer.outcome) || hasFailedHook(transfer) ? " bad" : ""}`;
         const [about, members, orders] = more.children;
         const limit = transfer.limitBitsPerSecond ? `, at most ${format.bitRate(transfer.limitBitsPerSecond)} per node` : "";
         say(about, `from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`);
@@ -129,24 +138,31 @@ export class TransfersView {
 
     #state(transfer, part, whole) {
         const have = isOwn(transfer) ? `${transfer.receivers.verified} of ${format.count(transfer.receivers.members, "member", "members")}` : "";
-        if (runs(transfer)) return [format.share(part, whole), have && `${have} have it`].filter(Boolean).join(", ");
-        return [OUTCOMES[transfer.outcome] ?? transfer.outcome, have].filter(Boolean).join(", ");
+        const { hooksFailed = 0, hooksRunning = 0 } = transfer.receivers ?? {};
+        const hooks = [hooksFailed && `hook failed on ${hooksFailed}`, hooksRunning && `hook running on ${hooksRunning}`, hookText(transfer)].filter(Boolean);
+        let words = [OUTCOMES[transfer.outcome] ?? transfer.outcome, have];
+        if (runs(transfer)) words = [format.share(part, whole), have && `${have} have it`];
+        else if (transfer.outcome === "COMPLETE" && hooks.length) words = [have ? `delivered to ${have}` : "delivered"];
+        return [...words, ...hooks].filter(Boolean).join(", ");
     }
 
     #updateMembers(element, found) {
         if (!found) return;
         const { transfer, members } = found;
+        const isFine = (m) => m.state === "VERIFIED" && !hookFailed(m);
         const lacking = [...members].sort(
-            (a, b) => (a.state === "VERIFIED") - (b.state === "VERIFIED") || byName.compare(a.member, b.member),
+            (a, b) => isFine(a) - isFine(b) || byName.compare(a.member, b.member),
         );
         const create = () => h("li", {}, h("span", { className: "name" }), h("progress"), h("span", { className: "state" }));
         list(element, lacking, (m) => m.member, create, (item, m) => {
             const [name, progress, state] = item.children;
             say(name, m.member);
             bar(progress, m.verifiedBytes, transfer.fileBytes);
-            const word = MEMBER_STATES[m.state] ?? m.state;
+            const word = hookText(m) || (MEMBER_STATES[m.state] ?? m.state);
             say(state, [word || format.share(m.verifiedBytes, transfer.fileBytes), m.detail].filter(Boolean).join(": "));
-            state.className = `state${["FAILED", "GONE"].includes(m.state) ? " bad" : ""}`;
+            const isBad = ["FAILED", "GONE"].includes(m.state) || hookFailed(m);
+            state.className = isBad ? "state bad" : "state";
+            progress.className = isBad ? "bad" : "";
         });
     }
 }
