@@ -6,6 +6,8 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segments;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.admin.console.ConsoleSessions;
 import dev.banyan.overlay.admin.console.ConsoleSessions.Scope;
+import dev.banyan.overlay.admission.PortGate;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Authorization;
 import org.apache.pekko.http.javadsl.model.headers.HttpCredentials;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -34,6 +39,7 @@ final class AdminRoutes extends AllDirectives {
     private final AdminToken token;
     private final AdminBackend backend;
     private final HostRule hosts;
+    private final PortGate gate;
     private final OpenStreams streams;
     private final TopicRoutes topics;
     private final SendRoutes sending;
@@ -56,6 +62,7 @@ final class AdminRoutes extends AllDirectives {
         this.token = token;
         this.backend = backend;
         this.hosts = hosts;
+        this.gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
         this.streams = new OpenStreams(system, settings);
         this.topics = new TopicRoutes(system, settings, backend, streams);
         this.sending = new SendRoutes(backend, streams);
@@ -69,17 +76,23 @@ final class AdminRoutes extends AllDirectives {
 
     /** Answers every request, whatever happens meanwhile. */
     Route sealed() {
-        Route guarded = extractRequest(request -> hosts.allows(request.getUri().host())
-                ? concat(
-                        health(),
-                        console(),
-                        authorized(
-                                () -> concat(reports(), transfers(), values(), topics(), writing(), orders()),
-                                () -> concat(reports(), transfers(), values(), complete(Refusals.readOnly()))))
-                : complete(Refusals.foreign(request)));
+        Route guarded = extractRequest(request -> {
+            peer(request).ifPresent(gate::requested);
+            // A page that has rebound its name to this address cannot know a token.
+            if (hosts.allows(request.getUri().host()) || bearerScope(request).isPresent()) {
+                return concat(health(), console(), authorized(request));
+            }
+            Route refused = complete(Refusals.foreign(request));
+            return hosts.isOpenToNetwork() ? concat(health(), refused) : refused;
+        });
         return withRequestTimeoutResponse(
                 request -> Refusals.late(request, settings),
                 () -> guarded.seal(refusals.ofRejections(), refusals.ofExceptions()));
+    }
+
+    /** The gate to which the routes report requests; a socket option for their server. */
+    PortGate gate() {
+        return gate;
     }
 
     /** As {@link OpenStreams#speakersGone}. */
@@ -331,33 +344,44 @@ final class AdminRoutes extends AllDirectives {
                 system.executionContext());
     }
 
-    /**
-     * @param all for the node's own token, and consoles that it has opened
-     * @param reading for the token that only reads, and consoles for that
-     */
-    private Route authorized(Supplier<Route> all, Supplier<Route> reading) {
-        return extractCredentials(shown -> {
-            Optional<String> bearer =
-                    shown.filter(it -> it.scheme().equalsIgnoreCase("Bearer")).map(HttpCredentials::token);
-            if (shown.isEmpty()) {
-                return console.authorized(
-                        scope -> scope == Scope.ALL ? all.get() : reading.get(), () -> complete(Refusals.unknown()));
-            }
-            if (bearer.filter(token::matches).isPresent()) {
-                return concat(consoleCode(Scope.ALL), all.get());
-            }
-            boolean reads = bearer.isPresent()
-                    && settings.readToken()
-                            .filter(known -> known.matches(bearer.get()))
-                            .isPresent();
-            return reads ? concat(consoleCode(Scope.READING), reading.get()) : complete(Refusals.unknown());
-        });
+    private Route authorized(HttpRequest request) {
+        if (request.getHeader(Authorization.class).isEmpty()) {
+            return console.authorized(scope -> pathsOf(scope, request), () -> complete(Refusals.unknown()));
+        }
+        return bearerScope(request)
+                .map(scope -> concat(consoleCode(scope), pathsOf(scope, request)))
+                .orElseGet(() -> complete(Refusals.unknown()));
+    }
+
+    /** What the token in the request permits; empty if it has no valid one. */
+    private Optional<Scope> bearerScope(HttpRequest request) {
+        return request.getHeader(Authorization.class)
+                .map(Authorization::credentials)
+                .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
+                .map(HttpCredentials::token)
+                .flatMap(shown -> token.matches(shown)
+                        ? Optional.of(Scope.ALL)
+                        : settings.readToken()
+                                .filter(read -> read.matches(shown))
+                                .map(read -> Scope.READING));
+    }
+
+    private Route pathsOf(Scope scope, HttpRequest request) {
+        peer(request).ifPresent(gate::authenticated);
+        return scope == Scope.ALL
+                ? concat(reports(), transfers(), values(), topics(), writing(), orders())
+                : concat(reports(), transfers(), values(), complete(Refusals.readOnly()));
+    }
+
+    private static Optional<InetSocketAddress> peer(HttpRequest request) {
+        return request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(remote -> remote.getAddress().map(host -> new InetSocketAddress(host, remote.getPort())));
     }
 
     /** Whole and in memory: Pekko ends an entity that is longer than the limit of {@link HttpSettings}. */
     private Route body(Function<byte[], Route> inner) {
         return extractRequestEntity(entity -> onSuccess(
-                entity.toStrict(settings.requestTimeout().toMillis(), system),
+                entity.toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system),
                 strict -> inner.apply(strict.getData().toArray())));
     }
 
