@@ -262,6 +262,22 @@ final class AdminClient {
                 version == null ? "" : version);
     }
 
+    /**
+     * Has the node download content. The caller closes the body.
+     *
+     * @param position of the first byte that is wanted
+     * @param requestId equal in all attempts of one command, so that the node continues the same request
+     */
+    PlainHttp.Stream fetch(URI uri, FetchOptions options, long position, String requestId) throws IOException {
+        Map<String, Object> order = order(uri, options);
+        if (options.onlyFromGroup()) {
+            order.put("onlyFromGroup", true);
+        }
+        order.put("position", position);
+        return http.open(
+                uri("/v1/fetch", null), token(), Json.line(order), Duration.ZERO, Map.of("Banyan-Request", requestId));
+    }
+
     private static Map<String, Object> order(URI uri, FetchOptions options) {
         Map<String, Object> order = new LinkedHashMap<>();
         order.put("url", uri.toString());
@@ -551,7 +567,7 @@ final class AdminClient {
         }
     }
 
-    private CommandFailedException refused(int status, String body) {
+    CommandFailedException refused(int status, String body) {
         try {
             if (status == UNAUTHORIZED) {
                 return new CommandFailedException("the node at " + address() + " does not take the token in "
