@@ -1,6 +1,5 @@
 package dev.banyan.overlay.release;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -13,35 +12,6 @@ import java.util.regex.Pattern;
  * @param isException whether what matches is taken after all
  */
 record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException) {
-    /** A form that other tools accept and that has another meaning here. */
-    private record Mistake(Pattern form, String advice) {
-        Mistake(String regex, String advice) {
-            this(Pattern.compile(regex), advice);
-        }
-    }
-
-    private static final List<Mistake> MISTAKES = List.of(
-            new Mistake("^!?\\.\\.?/", "'./' and '../' match nothing; start with '/' instead"),
-            new Mistake(
-                    "(?<!\\\\)\\\\(\\p{Alnum}|$)|\\p{Alnum}\\\\[.*]",
-                    "'\\' is an escape; separate directories with '/'"),
-            new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
-            new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
-            new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
-            new Mistake("\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
-
-    /** Why a line probably does not match what its author meant; empty if it looks right. */
-    static Optional<String> mistakeIn(String line) {
-        if (line.isBlank()) {
-            return Optional.empty();
-        }
-        return MISTAKES.stream()
-                .filter(mistake -> mistake.form().matcher(line).find())
-                .map(Mistake::advice)
-                .findFirst()
-                .or(() -> of(line).isEmpty() ? Optional.of("malformed, so it matches nothing") : Optional.empty());
-    }
-
     /** @return empty for a line without a pattern, and one that can match nothing */
     static Optional<IgnorePattern> of(String line) {
         String rest = withoutSpacesAtTheEnd(line);

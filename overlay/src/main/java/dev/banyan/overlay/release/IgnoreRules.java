@@ -27,7 +27,7 @@ final class IgnoreRules implements TreeScan.Selection {
     private final @Nullable IgnoreRules outer;
     private final IgnoreRules options;
     /** Shared by all rules of one scan. */
-    private final Examples doubtful;
+    private final PatternCheck check;
 
     private IgnoreRules(
             List<IgnorePattern> patterns,
@@ -39,7 +39,7 @@ final class IgnoreRules implements TreeScan.Selection {
         this.directory = directory;
         this.outer = outer;
         this.options = options == null ? this : options;
-        this.doubtful = options == null ? new Examples() : options.doubtful;
+        this.check = options == null ? new PatternCheck() : options.check;
     }
 
     /**
@@ -53,18 +53,14 @@ final class IgnoreRules implements TreeScan.Selection {
         exclude.forEach(glob -> IgnorePattern.of(RawNames.ofText(glob)).ifPresent(patterns::add));
         include.forEach(glob -> IgnorePattern.of("!" + RawNames.ofText(glob)).ifPresent(patterns::add));
         IgnoreRules rules = new IgnoreRules(patterns, "", null, null);
-        exclude.forEach(glob -> rules.check("--exclude '" + glob + "'", glob));
-        include.forEach(glob -> rules.check("--include '" + glob + "'", glob));
+        exclude.forEach(glob -> rules.check.option("--exclude", glob, false));
+        include.forEach(glob -> rules.check.option("--include", glob, true));
         return rules;
     }
 
-    /** Patterns seen so far that probably do not do what their author meant, each with its place and the reason. */
-    Examples doubtful() {
-        return doubtful;
-    }
-
-    private void check(String place, String pattern) {
-        IgnorePattern.mistakeIn(pattern).ifPresent(mistake -> doubtful.add(place + " (" + mistake + ")"));
+    /** Has seen all patterns that were read so far. */
+    PatternCheck check() {
+        return check;
     }
 
     @Override
@@ -81,10 +77,10 @@ final class IgnoreRules implements TreeScan.Selection {
                 continue; // A comment. Options have none.
             }
             String place = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
-            check(place, line);
+            check.line(place, path, line);
             IgnorePattern.of(line).ifPresent(found::add);
             if (!IgnoreFile.isUtf8(line)) {
-                doubtful.add(place + " (not UTF-8, so also read as " + WINDOWS + ")");
+                check.doubt(place, "not UTF-8, so also read as " + WINDOWS);
                 String text = new String(line.getBytes(StandardCharsets.ISO_8859_1), WINDOWS);
                 IgnorePattern.of(RawNames.ofText(text)).ifPresent(found::add);
             }

@@ -16,7 +16,9 @@ final class LinkCheck {
     private static final int HOPS_MAX = 40;
 
     private final Path root;
-    private final Path given;
+    /** Directories that exist only on the sender. */
+    private final List<Path> local;
+
     private final Set<String> excluded;
     private final Examples leaving = new Examples();
     private final Examples intoSource = new Examples();
@@ -29,8 +31,18 @@ final class LinkCheck {
      */
     LinkCheck(Path root, Path given, Set<String> excluded) {
         this.root = root;
-        this.given = given;
+        this.local = List.of(checkout(root), checkout(given));
         this.excluded = excluded;
+    }
+
+    /** The git working tree that contains a directory, or else the directory. Build tools link to files anywhere in it. */
+    private static Path checkout(Path directory) {
+        for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
+            if (Files.exists(above.resolve(".git"))) {
+                return above;
+            }
+        }
+        return directory;
     }
 
     void check(TreeEntry link) throws IOException {
@@ -40,7 +52,7 @@ final class LinkCheck {
             return;
         }
         Path target = RawNames.toPath(link.target()).normalize();
-        if (target.startsWith(root) || target.startsWith(given)) {
+        if (local.stream().anyMatch(target::startsWith)) {
             intoSource.add(shown);
         }
     }
@@ -87,8 +99,8 @@ final class LinkCheck {
                                 "relative links that leave the directory will not resolve on the recipients",
                                 "use absolute targets for paths outside a release"),
                         intoSource.warning(
-                                "absolute links into the directory will point to the sender's path, not to the release",
-                                "use relative targets"),
+                                "absolute links into the directory or its checkout will point to the sender's path, not to the release",
+                                "copy the targets or link to them relatively"),
                         toExcluded.warning("links to excluded files will not resolve on the recipients", ""))
                 .flatMap(Optional::stream)
                 .toList();

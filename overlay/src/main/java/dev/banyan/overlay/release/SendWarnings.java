@@ -21,7 +21,8 @@ final class SendWarnings {
      */
     static List<String> of(Path root, Path given, FileChannel table, TreeScan.Found found, IgnoreRules rules)
             throws IOException {
-        LinkCheck links = new LinkCheck(root, given.toAbsolutePath().normalize(), found.excluded());
+        Path absolute = given.toAbsolutePath().normalize();
+        LinkCheck links = new LinkCheck(root, absolute, found.excluded());
         Examples misnamed = new Examples();
         boolean hasFiles = false;
         TableReader entries = entries(table);
@@ -43,9 +44,7 @@ final class SendWarnings {
         }
         misnamed.warning("not used as ignore files", "rename them to " + IgnoreRules.FILE)
                 .ifPresent(warnings::add);
-        rules.doubtful()
-                .warning("ignore patterns that may not match as intended", "")
-                .ifPresent(warnings::add);
+        rules.check().warning(absolute, found.excluded()).ifPresent(warnings::add);
         found.devices()
                 .warning("not sent, since they are sockets, pipes or devices", "")
                 .ifPresent(warnings::add);

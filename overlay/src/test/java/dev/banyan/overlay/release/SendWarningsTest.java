@@ -96,6 +96,31 @@ class SendWarningsTest {
     }
 
     @Test
+    void anAbsoluteLinkIntoTheCheckoutAroundABuildIsNamed() throws IOException {
+        link("modules", temp.resolve("node_modules").toString());
+        assertThat(warnings()).isEmpty();
+        Files.createDirectory(temp.resolve(".git"));
+        assertThat(warnings()).contains("checkout", "modules -> ");
+    }
+
+    @Test
+    void optionsWrittenAsForTarOrAsAListAreReported() throws IOException {
+        assertThat(warnings("app/.env")).contains("relative to the directory");
+        assertThat(warnings(root + "/.env")).contains("relative to the directory");
+        assertThat(warnings(".env,*.log")).contains("repeat the option");
+        Files.createDirectory(root.resolve("app"));
+        assertThat(warnings("app/.env")).isEmpty();
+    }
+
+    @Test
+    void anExceptionInsideAnExcludedDirectoryIsReported() throws IOException {
+        Files.writeString(root.resolve(".banyanignore"), "lib/\n!lib/keep\n");
+        assertThat(warnings()).contains(".banyanignore:2 (no effect");
+        Files.writeString(root.resolve(".banyanignore"), "lib/*\n!lib/keep\n");
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
     void anIgnoreFileThatNotepadRenamedIsReported() throws IOException {
         Files.writeString(root.resolve(".banyanignore.txt"), ".env");
         assertThat(warnings()).contains("not used as ignore files: .banyanignore.txt");
