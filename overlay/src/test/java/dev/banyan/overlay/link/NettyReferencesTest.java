@@ -125,6 +125,12 @@ class NettyReferencesTest {
         }
     }
 
+    /** Only standalone nodes serve HTTP, and they bring their own Netty. */
+    private static boolean isStandaloneOnly(Path classFile) {
+        return classFile.getParent().endsWith("overlay/http")
+                || classFile.getParent().endsWith("overlay/mirror");
+    }
+
     @Test
     void allThatIsUsedOfNettyIsThere() throws IOException, URISyntaxException {
         boolean netty42 = new Member("io/netty/channel/IoHandlerFactory", "isChangingThreadSupported", "()Z").exists();
@@ -136,7 +142,7 @@ class NettyReferencesTest {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(classes)) {
             files = walk.filter(file -> file.toString().endsWith(".class"))
-                    .filter(file -> netty42 || !file.endsWith("PromptLoops.class"))
+                    .filter(file -> netty42 || !(file.endsWith("PromptLoops.class") || isStandaloneOnly(file)))
                     .toList();
         }
         List<Member> used = new ArrayList<>();
