@@ -3,15 +3,17 @@ package dev.banyan.overlay.cli;
 import dev.banyan.overlay.mirror.ClientSetup;
 import dev.banyan.overlay.mirror.MirrorSettings;
 import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan mirror}: what clients of a node's mirror of container images need. */
-@Command(name = "mirror", description = "Helps clients to pull container images through a node.")
+/** {@code banyan mirror}: the client side of a node's registry mirror. */
+@Command(name = "mirror", description = "Set up container clients to pull through a node.")
 public final class MirrorCommand {
     private final Console console;
 
@@ -20,11 +22,7 @@ public final class MirrorCommand {
     }
 
     /** Prints the files that a client reads. */
-    @Command(
-            name = "setup",
-            description =
-                    "Prints the files to write so that a client on this machine pulls through the node, as its settings"
-                            + " banyan.mirror say.")
+    @Command(name = "setup", description = "Print the configuration files for a container client.")
     void setup(
             @Parameters(paramLabel = "CLIENT", description = "One of: ${COMPLETION-CANDIDATES}.")
                     ClientSetup.Client client,
@@ -34,13 +32,14 @@ public final class MirrorCommand {
                             defaultValue = NodeOptions.DEFAULT,
                             description = "The configuration of the node (default: ${DEFAULT-VALUE}).")
                     Path config) {
-        MirrorSettings settings = MirrorSettings.from(
-                Section.at(NodeConfig.load(config, List.of()).config(), "banyan")
-                        .section("mirror"));
+        Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
+        MirrorSettings settings = MirrorSettings.from(banyan.section("mirror"));
         if (!settings.isOn()) {
             throw new CommandFailedException("the node of " + config
                     + " has no mirror; set banyan.mirror.port and banyan.mirror.registries, or banyan.mirror.ports");
         }
-        ClientSetup.of(client, settings).forEach(console::print);
+        Optional<Path> caFile =
+                OriginSettings.from(banyan.section("origin"), Optional.empty()).caFile();
+        ClientSetup.of(client, settings, caFile, Path.of("/etc")).forEach(console::print);
     }
 }

@@ -1,54 +1,47 @@
 package dev.banyan.overlay.mirror;
 
-import com.sun.net.httpserver.HttpServer;
+import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.http.HttpLimits;
+import dev.banyan.overlay.http.HttpServer;
 import dev.banyan.overlay.origin.Origins;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.List;
+import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Listens on this machine's loopback address for clients that pull images. The JDK's server, since it does not stand still when the node
- * replaces its ActorSystem, in the middle of a pull.
+ * The registry mirror of a node, on the loopback address. It does not depend on the ActorSystem, so pulls continue while the node replaces
+ * that.
  */
 public final class MirrorServer implements AutoCloseable {
-    /** Requests at a time; a client has a few for each image. Others wait. */
-    private static final int REQUESTS_MAX = 256;
+    /** Bearer tokens that carry a certificate chain or many scopes have tens of kilobytes. */
+    private static final int HEADER_BYTES_MAX = 32 * 1024;
 
-    private static final int IDLE_SECONDS = 10;
+    /** The idle timeout is above the 90 s of Go clients, so that they close first and never send on a connection that is closing. */
+    private static final HttpLimits LIMITS = new HttpLimits(
+            512, 256, HEADER_BYTES_MAX, Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofMinutes(10));
 
-    /**
-     * Clients that take a registry for insecure try TLS first, and wait until the connection ends. The JDK's server would wait for the end of
-     * the first line; it reads these settings when it is first used.
-     */
-    private static final Map<String, String> FIRST_LINE = Map.of(
-            "sun.net.httpserver.maxReqTime", "1",
-            "sun.net.httpserver.timerMillis", "100");
+    private final Optional<HttpServer> server;
 
-    private final List<HttpServer> servers = new ArrayList<>();
-    private final ExecutorService threads;
-
-    private MirrorServer(ExecutorService threads) {
-        this.threads = threads;
+    private MirrorServer(Optional<HttpServer> server) {
+        this.server = server;
     }
 
     /**
-     * Binds the ports, and answers from then on.
+     * Binds the configured ports, if any, and starts serving.
      *
-     * @param group has the images, or gets them
-     * @param kept finds what members keep under a key, whatever its registry says
+     * @param group downloads and shares manifests and blobs
+     * @param kept finds cached content by key in the group, without contacting its origin
      * @throws OverlayException if a port cannot be bound
      */
     public static MirrorServer start(
@@ -56,55 +49,43 @@ public final class MirrorServer implements AutoCloseable {
             Group group,
             Function<String, CompletionStage<FetchedContent>> kept,
             Origins origins) {
-        boundFirstLine();
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                0,
-                REQUESTS_MAX,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                new DefaultThreadFactory("banyan-mirror", true),
-                (task, executor) -> task.run());
-        MirrorServer mirror = new MirrorServer(threads);
+        return start(settings, group::fetch, kept, origins);
+    }
+
+    /** @param fetch is {@link Group#fetch} */
+    static MirrorServer start(
+            MirrorSettings settings,
+            BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch,
+            Function<String, CompletionStage<FetchedContent>> kept,
+            Origins origins) {
+        if (!settings.isOn()) {
+            return new MirrorServer(Optional.empty());
+        }
+        HttpServer server = new HttpServer("banyan-mirror", LIMITS);
+        MirrorServer mirror = new MirrorServer(Optional.of(server));
         Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
-        try {
-            for (int port : settings.allPorts()) {
-                mirror.listen(port, new MirrorHandler(settings, port, group, tags, origins));
+        Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
+        Function<Registry, RegistryClient> clients =
+                registry -> known.computeIfAbsent(registry, absent -> new RegistryClient(absent, origins, fetch));
+        for (int port : settings.allPorts()) {
+            try {
+                server.listen(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        new MirrorHandler(settings, port, clients, tags));
+            } catch (IOException e) {
+                mirror.close();
+                throw new OverlayException(
+                        "the mirror cannot listen on port " + port + " (banyan.mirror): " + e.getMessage()
+                                + "; another process may use it",
+                        e);
             }
-            return mirror;
-        } catch (OverlayException e) {
-            mirror.close();
-            throw e;
         }
+        return mirror;
     }
 
-    private static void boundFirstLine() {
-        FIRST_LINE.forEach((name, value) -> {
-            if (System.getProperty(name) == null) {
-                System.setProperty(name, value);
-            }
-        });
-    }
-
-    private void listen(int port, MirrorHandler handler) {
-        try {
-            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-            server.setExecutor(threads);
-            server.createContext("/", handler);
-            server.start();
-            servers.add(server);
-        } catch (IOException e) {
-            throw new OverlayException(
-                    "the mirror cannot listen on port " + port + " (banyan.mirror): " + e.getMessage()
-                            + "; another process may use it",
-                    e);
-        }
-    }
-
-    /** Ends at once; clients go on at the registry itself. */
+    /** Aborts all pulls in progress; clients fall back to the registry. */
     @Override
     public void close() {
-        servers.forEach(server -> server.stop(0));
-        threads.shutdownNow();
+        server.ifPresent(HttpServer::close);
     }
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Settings of {@code banyan.mirror}.
@@ -15,10 +17,12 @@ import java.util.stream.Stream;
  * @param port for clients that say which registry they mean; 0 for none
  * @param registries that clients may name there, by name
  * @param ports those where each stands for one registry
- * @param withoutOrigin whether clients get what members have, and the last known meaning of tags, while a registry does not answer
+ * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
  */
 public record MirrorSettings(
         int port, SortedMap<String, Registry> registries, SortedMap<Integer, Registry> ports, boolean withoutOrigin) {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
+
     private static final int PORT_MAX = 65_535;
 
     /** Reads and checks the section. */
@@ -26,7 +30,14 @@ public record MirrorSettings(
         TreeMap<String, Registry> registries = new TreeMap<>();
         for (String text : section.texts("registries")) {
             Registry registry = registry(section, "registries", text);
-            registries.put(registry.name(), registry);
+            Registry other = registries.put(registry.name(), registry);
+            if (other != null && !other.base().equals(registry.base())) {
+                LOG.warn(
+                        "banyan.mirror.registries names {} twice; using {}, not {}. Write NAME=URL to tell them apart",
+                        registry.name(),
+                        registry.base(),
+                        other.base());
+            }
         }
         TreeMap<Integer, Registry> ports = new TreeMap<>();
         for (Map.Entry<String, String> entry : section.textsByName("ports").entrySet()) {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What tags stood for when their registries were last asked, for when they do not answer. Blocking; any thread. */
+/** The last known digests of tags, kept for registry outages. Blocking; any thread. */
 final class Tags {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
 
@@ -23,10 +23,10 @@ final class Tags {
     private static final int BYTES_MAX = 4096;
 
     /**
-     * What a tag stands for.
+     * What a tag resolves to.
      *
      * @param digest of the manifest
-     * @param type of its content
+     * @param type its media type; empty if the registry sent none
      */
     record Meaning(String digest, String type) {}
 
@@ -34,7 +34,7 @@ final class Tags {
     private final Function<String, CompletionStage<FetchedContent>> kept;
     private final Origins origins;
 
-    /** @param areKept whether anybody will ask */
+    /** @param areKept whether {@code serve-without-origin} is on */
     Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, Origins origins) {
         this.areKept = areKept;
         this.kept = kept;
@@ -45,7 +45,7 @@ final class Tags {
         return "tag " + registry.at(tag.toString());
     }
 
-    /** The registry says so now. */
+    /** Records what the registry has just reported. */
     void remember(Registry registry, RegistryPath tag, Meaning meaning) {
         Optional<ContentStore> store = origins.store();
         if (!areKept || store.isEmpty()) {
@@ -54,11 +54,11 @@ final class Tags {
         try {
             store.get().put(key(registry, tag), JSON.writeValueAsBytes(meaning));
         } catch (IOException e) {
-            LOG.warn("what {} stands for is not kept for when {} does not answer", tag, registry.name(), e);
+            LOG.warn("cannot store the digest of {} for an outage of {}", tag, registry.name(), e);
         }
     }
 
-    /** What it stood for when this node, or else another member, last asked; empty if nobody knows. */
+    /** The last resolution by this node, or else by another member; empty if there is none. */
     Optional<Meaning> last(Registry registry, RegistryPath tag) {
         try (InputStream content = kept.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
             return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Meaning.class));
@@ -68,7 +68,7 @@ final class Tags {
             }
             throw e;
         } catch (IOException e) {
-            LOG.warn("cannot read what {} stood for", tag, e);
+            LOG.warn("cannot read the last known digest of {}", tag, e);
             return Optional.empty();
         }
     }

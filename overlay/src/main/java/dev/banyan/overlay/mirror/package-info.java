@@ -1,6 +1,7 @@
 /**
- * A registry of container images for clients on this machine, which has what other registries have. In: requests of containerd, Docker,
- * podman and others. Out: images, from the group where it has them. Must not be here: who in the group fetches what.
+ * A pull-through registry mirror for the container clients on this machine. In: OCI distribution requests from containerd, Docker, podman
+ * and others. Out: manifests and blobs from the group where possible, and otherwise the registry's own response. Must not be here: the
+ * choice of the member that downloads.
  */
 @org.jspecify.annotations.NullMarked
 package dev.banyan.overlay.mirror;

@@ -22,6 +22,29 @@ class RegistryTest {
     }
 
     @Test
+    void aRegistryMayBeBelowAPathOrAProjectOfAnotherServer() {
+        Registry prefixed = Registry.parse("https://Repo.test/Api/Docker/");
+        assertThat(prefixed.name()).isEqualTo("repo.test");
+        assertThat(prefixed.at("/v2/a/tags/list")).hasToString("https://repo.test/Api/Docker/v2/a/tags/list");
+        assertThat(prefixed.ping()).hasToString("https://repo.test/Api/Docker/v2/");
+
+        Registry project = Registry.parse("docker.io = https://harbor.test/v2/hub");
+        assertThat(project.name()).isEqualTo("docker.io");
+        assertThat(project.at("/v2/library/a/tags/list")).hasToString("https://harbor.test/v2/hub/library/a/tags/list");
+        assertThat(project.ping()).hasToString("https://harbor.test/v2/");
+
+        assertThat(Registry.parse("https://r.test/v2/").at("/v2/a/tags/list"))
+                .hasToString("https://r.test/v2/a/tags/list");
+    }
+
+    @Test
+    void aPasswordInARegistryIsRefusedWithoutBeingPrinted() {
+        assertThatThrownBy(() -> Registry.parse("https://user:SECRET@r.test"))
+                .hasMessageContaining("credentials")
+                .hasMessageNotContaining("SECRET");
+    }
+
+    @Test
     void aPathIsReadFromItsEnd() {
         assertThat(RegistryPath.parse("/v2/team/blobs/app/blobs/" + DIGEST))
                 .contains(new RegistryPath("team/blobs/app", "blobs", DIGEST));
@@ -31,7 +54,15 @@ class RegistryTest {
                         .orElseThrow()
                         .hasDigest())
                 .isTrue();
-        for (String path : List.of("/v2/a/../b/blobs/x", "/v2//blobs/x", "/v2/a/uploads/x", "/v2/a/blobs/x/y", "/a")) {
+        for (String path : List.of(
+                "/v2/a/../b/blobs/x",
+                "/v2//blobs/x",
+                "/v2/a/uploads/x",
+                "/v2/a/blobs/x/y",
+                "/v2/a/blobs/..",
+                "/v2/a/blobs/x?y",
+                "/v2/" + "a/".repeat(15_000) + "blobs/x",
+                "/a")) {
             assertThat(RegistryPath.parse(path)).as(path).isEmpty();
         }
     }
