@@ -7,14 +7,15 @@ import dev.banyan.overlay.mirror.ImageName;
 import dev.banyan.overlay.mirror.ImageRegistry;
 import dev.banyan.overlay.mirror.MirrorSettings;
 import dev.banyan.overlay.mirror.Platform;
-import dev.banyan.overlay.origin.AddressRule;
+import dev.banyan.overlay.mirror.StoredCredentials;
 import dev.banyan.overlay.origin.Origin;
 import dev.banyan.overlay.origin.OriginException;
 import dev.banyan.tree.config.BitRate;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
                     + " have it. The server sends it once. 'banyan get' of the same URL finds it there, and so do clients that pull the"
                     + " image through a node.",
             "Each member keeps it in banyan.origin.directory, up to banyan.origin.limit. Interrupting this command does not stop the"
-                    + " transfer that runs; parts of an image that have not begun do not come."
+                    + " transfer that runs; parts of an image that have not begun do not come.",
+            "--to also accepts 'all' (the default) or a count of members, chosen at random among those that match --where."
         })
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
@@ -47,14 +49,8 @@ public final class PreloadCommand implements Runnable {
             description = "What to bring: http:// or https://, or an image, written as for 'docker pull'.")
     private String what = "";
 
-    @Option(
-            names = "--to",
-            paramLabel = "WHOM",
-            split = ",",
-            defaultValue = ALL,
-            description =
-                    "all members; a number: any so many of them; or names and labels (default: ${DEFAULT-VALUE}).")
-    private List<String> to = List.of();
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
 
     @Option(names = "--digest", paramLabel = "sha256:HEX", description = "What the file must have.")
     private @Nullable String digest;
@@ -102,13 +98,21 @@ public final class PreloadCommand implements Runnable {
 
     @Override
     public void run() {
+        List<String> to = targets.to();
         if (to.equals(List.of("0"))) {
             throw new ParameterException(
                     spec.commandLine(), "--to 0 would bring it to nobody; give a number from 1 on");
         }
         boolean isNumber = to.size() == 1 && NUMBER.matcher(to.get(0)).matches();
         members = isNumber ? Integer.parseInt(to.get(0)) : 0;
-        names = isNumber || to.equals(List.of(ALL)) ? List.of() : to;
+        names = targets.isGiven()
+                ? targets.others(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
+                : List.of();
+        if (isNumber && !names.isEmpty()) {
+            List<String> shuffled = new ArrayList<>(names);
+            Collections.shuffle(shuffled);
+            names = shuffled.subList(0, Math.min(members, shuffled.size()));
+        }
         try {
             FetchOptions options = new FetchOptions(
                     RequestHeaders.parse(headers),
@@ -126,7 +130,7 @@ public final class PreloadCommand implements Runnable {
     }
 
     private void preload(AdminClient client, URI uri, FetchOptions options) {
-        SendReport begun = begin(console, client, uri, options, names, members);
+        SendReport begun = begin(console, client, uri, options, names, names.isEmpty() ? members : 0);
         new SentReport(console, signals, node, members > 0 ? new SendWait(members) : SendWait.FOR_ALL, json)
                 .follow(client, begun);
     }
@@ -158,9 +162,10 @@ public final class PreloadCommand implements Runnable {
         }
         Platform machines = platform == null ? Platform.ofThisMachine() : Platform.parse(platform);
         AdminClient client = node.client();
-        ImageRegistry registry =
-                ImageRegistry.of(new Origin(AddressRule.of(Set.of())), image, mirror, options.headers());
-        try {
+        StoredCredentials logins =
+                new StoredCredentials(System.getenv(), warning -> console.note("banyan: " + warning));
+        try (Origin origin = Origin.of(node.originSettings())) {
+            ImageRegistry registry = ImageRegistry.of(origin, image, mirror, options.headers(), logins);
             CommandFailedException failure = null;
             for (ImageRegistry.Part part : registry.parts(machines)) {
                 ImageRegistry.Part now = registry.renewed(part);

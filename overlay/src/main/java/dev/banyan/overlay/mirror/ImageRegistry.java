@@ -11,105 +11,92 @@ import dev.banyan.overlay.origin.OriginAnswer;
 import dev.banyan.overlay.origin.OriginException;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * Asks a registry what an image consists of, as a client does that pulls it. Where the registry wants a token that anybody gets, it gets one.
- * Blocking; used by one thread.
- */
+/** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
-    private static final String MANIFESTS = String.join(
+    private static final String MANIFEST_TYPES = String.join(
             ", ",
             "application/vnd.oci.image.index.v1+json",
             "application/vnd.docker.distribution.manifest.list.v2+json",
             "application/vnd.oci.image.manifest.v1+json",
             "application/vnd.docker.distribution.manifest.v2+json");
-    /** Registries take none that is longer. */
-    private static final int MANIFEST_BYTES_MAX = 4 << 20;
-
-    private static final String AUTHORIZATION = "Authorization";
-    private static final Pattern PARAMETER = Pattern.compile("(\\w+)=\"([^\"]*)\"");
-    private static final int OK = 200;
-    private static final int UNAUTHORIZED = 401;
 
     /**
-     * A file of an image.
+     * A manifest or blob of an image.
      *
-     * @param options with its digest, and what the registry wants to see
+     * @param options with its digest and the headers for the registry
      */
     public record Part(URI uri, FetchOptions options) {}
 
     /** @param digest of the bytes */
-    private record Manifest(JsonNode json, String digest) {}
+    private record Document(JsonNode json, String digest) {}
 
-    private final Origin origin;
     private final ImageName image;
     private final Registry registry;
-    private final Map<String, String> headers;
-    /** User and password as the user gives them; empty if they do not. */
-    private final Optional<String> user;
+    private final RegistrySession session;
 
-    private ImageRegistry(Origin origin, ImageName image, Registry registry, Map<String, String> headers) {
-        this.origin = origin;
+    private ImageRegistry(ImageName image, Registry registry, RegistrySession session) {
         this.image = image;
         this.registry = registry;
-        this.headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        this.headers.putAll(headers);
-        this.user = Optional.ofNullable(this.headers.get(AUTHORIZATION)).filter(text -> text.startsWith("Basic "));
-        this.headers.put("Accept", MANIFESTS);
+        this.session = session;
     }
 
     /**
-     * The registry of an image, where the settings say that it is, or else at its name over HTTPS.
+     * The registry of an image: at the URL in the mirror's settings, or else at its name over HTTPS.
      *
-     * @param headers for the registry alone, such as credentials
+     * @param headers for the registry, such as credentials
+     * @param stored consulted if the registry asks for credentials and the headers have no password
      */
     public static ImageRegistry of(
-            Origin origin, ImageName image, MirrorSettings settings, Map<String, String> headers) {
+            Origin origin,
+            ImageName image,
+            MirrorSettings settings,
+            Map<String, String> headers,
+            StoredCredentials stored) {
         Registry registry = settings.registry(image.registry()).orElseGet(() -> Registry.parse(image.registry()));
-        return new ImageRegistry(origin, image, registry, headers);
+        Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        all.putAll(headers);
+        all.put("Accept", MANIFEST_TYPES);
+        return new ImageRegistry(image, registry, new RegistrySession(origin, registry, all, stored));
     }
 
     /**
-     * Everything that a client fetches of the image: short files first, then the layers.
+     * Everything that a client downloads of the image: manifests, the configuration, then the layers.
      *
-     * @throws OriginException if the registry does not answer
-     * @throws OverlayException if it does not give the image, or has none for that platform
+     * @throws OriginException if the registry does not respond
+     * @throws OverlayException if it refuses the image, or has none for that platform
      */
     public List<Part> parts(Platform platform) throws OriginException {
-        List<Part> parts = new ArrayList<>();
-        Manifest manifest = manifest(image.manifest());
-        parts.add(part(RegistryPath.MANIFESTS, manifest.digest()));
+        List<RegistryPath> paths = new ArrayList<>();
+        Document manifest = manifest(image.manifest());
+        paths.add(path(RegistryPath.MANIFESTS, manifest.digest()));
         if (manifest.json().has("manifests")) {
-            String digest = choose(manifest.json().get("manifests"), platform);
-            manifest = manifest(new RegistryPath(image.repository(), RegistryPath.MANIFESTS, digest));
-            parts.add(part(RegistryPath.MANIFESTS, manifest.digest()));
+            RegistryPath chosen =
+                    path(RegistryPath.MANIFESTS, choose(manifest.json().get("manifests"), platform));
+            manifest = manifest(chosen);
+            paths.add(chosen);
         }
         JsonNode config = manifest.json().path("config");
         if (!config.has("digest")) {
-            throw new OverlayException(image + " has a manifest of a kind that is not known here");
+            throw new OverlayException(image + " has an unsupported manifest; OCI and Docker schema 2 are supported");
         }
-        parts.add(part(RegistryPath.BLOBS, config.get("digest").asText()));
+        paths.add(path(RegistryPath.BLOBS, config.get("digest").asText()));
         for (JsonNode layer : manifest.json().path("layers")) {
-            // Others are at another server, for which the registry has only the address.
-            if (!layer.has("urls")) {
-                parts.add(part(RegistryPath.BLOBS, layer.path("digest").asText()));
+            // Clients download foreign layers from their URLs, not from the registry.
+            if (layer.path("urls").isEmpty()) {
+                paths.add(path(RegistryPath.BLOBS, layer.path("digest").asText()));
             }
         }
-        return parts.stream().distinct().toList();
+        return paths.stream()
+                .distinct()
+                .map(path ->
+                        new Part(registry.at(path.toString()), session.options().withDigest(path.reference())))
+                .toList();
     }
 
     private String choose(JsonNode manifests, Platform platform) {
@@ -121,114 +108,48 @@ public final class ImageRegistry {
             }
             others.add(its.path("os").asText() + "/" + its.path("architecture").asText());
         }
-        others.remove("unknown/unknown");
-        throw new OverlayException(image + " is not there for " + platform + ", but for " + String.join(", ", others)
-                + "; choose with" + " --platform");
+        others.removeIf("unknown/unknown"::equals);
+        throw new OverlayException(image + " is not available for " + platform + ", only for "
+                + String.join(", ", others) + "; choose one with --platform");
     }
 
-    private Part part(String kind, String digest) {
+    private RegistryPath path(String kind, String digest) {
         RegistryPath path = new RegistryPath(image.repository(), kind, digest);
         if (!path.hasDigest()) {
-            throw new OverlayException(image + " has a part with the digest '" + digest + "', not one of sha256");
+            throw new OverlayException(image + " refers to the digest '" + digest + "'; only sha256 is supported");
         }
-        return new Part(registry.at(path.toString()), options().withDigest(digest));
+        return path;
     }
 
-    private FetchOptions options() {
-        return FetchOptions.defaults().withHeaders(headers);
-    }
-
-    /** The part with a token that still holds: those for anybody hold for some minutes, and layers may take longer. */
+    /** The part with a token that is still valid. Tokens last for minutes, and the layers before this one may have taken longer. */
     public Part renewed(Part part) throws OriginException {
-        ask(part.uri(), "HEAD").close();
-        return new Part(part.uri(), options().withDigest(part.options().digest().orElseThrow()));
+        session.ask(part.uri(), "HEAD").close();
+        return new Part(
+                part.uri(), session.options().withDigest(part.options().digest().orElseThrow()));
     }
 
-    private Manifest manifest(RegistryPath path) throws OriginException {
-        URI uri = registry.at(path.toString());
-        try (OriginAnswer answer = ask(uri, "GET")) {
-            if (answer.status() != OK) {
-                throw new OverlayException(
-                        "the registry does not give " + image + ": it answers with status " + answer.status());
+    private Document manifest(RegistryPath path) throws OriginException {
+        try (OriginAnswer answer = session.ask(registry.at(path.toString()), "GET")) {
+            if (answer.status() != Status.OK) {
+                throw new OverlayException("the registry returned status " + answer.status() + " for " + image
+                        + (Status.isOutage(answer.status()) ? "; try again later" : "; check the name and the tag"));
             }
-            byte[] body = answer.body().readNBytes(MANIFEST_BYTES_MAX + 1);
-            if (body.length > MANIFEST_BYTES_MAX) {
-                throw new OverlayException(image + " has a manifest of more than " + MANIFEST_BYTES_MAX + " bytes");
+            byte[] body = answer.body().readNBytes(Manifest.BYTES_MAX + 1);
+            if (body.length > Manifest.BYTES_MAX) {
+                throw new OverlayException(image + " has a manifest of more than " + Manifest.BYTES_MAX + " bytes");
             }
-            return new Manifest(JSON.readTree(body), digest(body));
+            String digest = Sha256.of(body);
+            if (path.hasDigest() && !digest.equalsIgnoreCase(path.reference())) {
+                throw new OverlayException("the registry returned a manifest of " + image + " with the digest " + digest
+                        + " instead of " + path.reference());
+            }
+            return new Document(JSON.readTree(body), digest);
         } catch (JsonProcessingException e) {
             throw new OverlayException(image + " has a manifest that is not JSON", e);
         } catch (OriginException e) {
             throw e;
         } catch (IOException e) {
-            throw new OverlayException("the registry broke off while it gave " + image, e);
-        }
-    }
-
-    private static String digest(byte[] body) {
-        try {
-            return "sha256:"
-                    + HexFormat.of()
-                            .formatHex(MessageDigest.getInstance("SHA-256").digest(body));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
-    }
-
-    /** Asks, and once more with a token if the registry wants one. */
-    private OriginAnswer ask(URI uri, String method) throws OriginException {
-        OriginAnswer answer = origin.ask(uri, options(), method);
-        Optional<String> challenge = answer.header("WWW-Authenticate").filter(text -> text.startsWith("Bearer "));
-        if (answer.status() != UNAUTHORIZED || challenge.isEmpty()) {
-            return answer;
-        }
-        answer.close();
-        headers.put(AUTHORIZATION, "Bearer " + token(uri, challenge.get()));
-        return origin.ask(uri, options(), method);
-    }
-
-    private String token(URI uri, String challenge) throws OriginException {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        Matcher matcher = PARAMETER.matcher(challenge);
-        while (matcher.find()) {
-            parameters.put(matcher.group(1), matcher.group(2));
-        }
-        String realm = String.valueOf(parameters.remove("realm"));
-        StringBuilder query = new StringBuilder();
-        parameters.forEach((name, value) -> query.append(query.isEmpty() ? "" : "&")
-                .append(name)
-                .append('=')
-                .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-        URI giver = tokens(realm, query.toString());
-        // Credentials are for the registry alone, whatever other server it names.
-        boolean isSafe = Origin.isSameServer(registry.base(), giver);
-        FetchOptions asUser = FetchOptions.defaults()
-                .withHeaders(user.filter(text -> isSafe)
-                        .map(text -> Map.of(AUTHORIZATION, text))
-                        .orElse(Map.of()));
-        try (OriginAnswer answer = origin.askNamedBy(uri, giver, asUser)) {
-            JsonNode said = answer.status() == OK
-                    ? JSON.readTree(answer.body().readNBytes(MANIFEST_BYTES_MAX))
-                    : JSON.createObjectNode();
-            String token = said.path("token").asText(said.path("access_token").asText());
-            if (token.isEmpty()) {
-                throw new OverlayException("the registry gives " + image
-                        + " only to whom it knows; give a token with"
-                        + " -H 'Authorization: Bearer TOKEN'");
-            }
-            return token;
-        } catch (OriginException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new OverlayException("the registry names " + realm + " for a token, which gives none", e);
-        }
-    }
-
-    private static URI tokens(String realm, String query) {
-        try {
-            return Origin.requireUri(realm + (realm.contains("?") ? "&" : "?") + query);
-        } catch (IllegalArgumentException e) {
-            throw new OverlayException("the registry names " + realm + " for a token, which is no URL", e);
+            throw new OverlayException("the connection broke while the manifest of " + image + " was read", e);
         }
     }
 }
