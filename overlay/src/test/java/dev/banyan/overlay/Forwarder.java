@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Passes connections to a port of loopback on to another one, and can hold up or spoil what the server sends. */
 public final class Forwarder implements AutoCloseable {
@@ -21,13 +22,15 @@ public final class Forwarder implements AutoCloseable {
     private final int to;
     private final long holdAt;
     private final long flipAt;
+    private final Predicate<InetAddress> admits;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final CountDownLatch released = new CountDownLatch(1);
     /** What servers have sent, over all connections. */
     private final AtomicLong passedBytes = new AtomicLong();
 
-    private Forwarder(int port, int to, long holdAt, long flipAt) throws IOException {
+    private Forwarder(int port, int to, long holdAt, long flipAt, Predicate<InetAddress> admits) throws IOException {
+        this.admits = admits;
         this.listening = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         this.to = to;
         this.holdAt = holdAt;
@@ -37,12 +40,17 @@ public final class Forwarder implements AutoCloseable {
 
     /** One that passes on no more than so many bytes from the server on each connection, until it is released. */
     public static Forwarder holdingAt(long bytes, int port, int to) throws IOException {
-        return new Forwarder(port, to, bytes, Long.MAX_VALUE);
+        return new Forwarder(port, to, bytes, Long.MAX_VALUE, any -> true);
     }
 
     /** One that changes a bit of the byte behind so many from the server. */
     public static Forwarder spoiling(long byteAt, int port, int to) throws IOException {
-        return new Forwarder(port, to, Long.MAX_VALUE, byteAt);
+        return new Forwarder(port, to, Long.MAX_VALUE, byteAt, any -> true);
+    }
+
+    /** A firewall: closes connections from any other address. */
+    public static Forwarder onlyFrom(InetAddress client, int port, int to) throws IOException {
+        return new Forwarder(port, to, Long.MAX_VALUE, Long.MAX_VALUE, client::equals);
     }
 
     /** How much has come from the server. */
@@ -59,6 +67,10 @@ public final class Forwarder implements AutoCloseable {
         try {
             while (true) {
                 Socket client = listening.accept();
+                if (!admits.test(client.getInetAddress())) {
+                    client.close();
+                    continue;
+                }
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), to);
                 sockets.addAll(List.of(client, server));
                 threads.execute(() -> pass(client, server, false));
