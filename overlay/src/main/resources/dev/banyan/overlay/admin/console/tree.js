@@ -220,7 +220,7 @@ export class TreeView {
         const notes = [];
         if (!member.attached) notes.push("not attached");
         if (member.lacks) notes.push(format.share(...member.share));
-        if (member.lacks && member.receives >= 1000) notes.push(`receiving ${format.rate(member.receives)}`);
+        if (member.lacks && member.receives >= 1000) notes.push(`↓ ${format.rate(member.receives)}`);
         if (behind) notes.push(behind);
         if (hidden.length) notes.push(`+${hidden.length}`);
         return notes.join(" · ");
