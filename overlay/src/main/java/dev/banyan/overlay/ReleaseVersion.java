@@ -6,7 +6,8 @@ import java.time.Instant;
  * A version of a received directory at one member.
  *
  * @param name under which the directory is there
- * @param version 64 hexadecimal digits, the same at all members; the first few name it
+ * @param version its ID in 64 hexadecimal digits, which covers names, metadata and contents. The ID of a version that only older nodes
+ *     have received does not cover the contents
  * @param isPresent whether the name stands for this version
  * @param before the version that it replaced; empty if it was the first
  * @param transfer that brought it

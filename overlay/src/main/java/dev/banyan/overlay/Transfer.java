@@ -2,6 +2,7 @@ package dev.banyan.overlay;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -14,6 +15,11 @@ public interface Transfer {
     /** Warnings about what is sent, such as links that will not resolve or metadata that is dropped; empty if there are none. */
     default List<String> notes() {
         return List.of();
+    }
+
+    /** The ID of the version that the members roll back to, as in {@link ReleaseVersion#version}; empty unless this is a rollback. */
+    default Optional<String> rollbackVersion() {
+        return Optional.empty();
     }
 
     /** How far the others are, now. */

@@ -4,17 +4,21 @@ import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.ReleaseVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The versions of received directories at the members of a group.
  *
  * @param versions by member and directory
  * @param silent names of members from which nothing came in time
+ * @param members names of the members that answered, with or without versions
  */
-public record ReleasesReport(List<Version> versions, List<String> silent) {
+public record ReleasesReport(List<Version> versions, List<String> silent, List<String> members) {
     public ReleasesReport {
         versions = List.copyOf(versions);
         silent = List.copyOf(silent);
+        // An older node does not send them.
+        members = List.copyOf(Objects.requireNonNullElse(members, List.of()));
     }
 
     /**
@@ -61,6 +65,7 @@ public record ReleasesReport(List<Version> versions, List<String> silent) {
                         version.since().toString()))));
         List<String> silent = new ArrayList<>(answers.silent());
         silent.addAll(answers.without());
-        return new ReleasesReport(versions, silent);
+        return new ReleasesReport(
+                versions, silent, List.copyOf(answers.byMember().keySet()));
     }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes what else the sender must know, such as what of a directory is not sent; in sentences for people
  * @param hooks what became of the hooks of receivers that have the file; null if nobody runs one
  * @param rehearsal what would happen, when {@code done}; null if this is none
+ * @param rollbackVersion ID of the version that the members roll back to; null unless this is a rollback
  */
 public record SendReport(
         String id,
@@ -40,12 +41,51 @@ public record SendReport(
         List<Missing> missing,
         List<String> notes,
         @Nullable Hooks hooks,
-        @Nullable Rehearsal rehearsal) {
+        @Nullable Rehearsal rehearsal,
+        @Nullable String rollbackVersion) {
     public SendReport {
         unfinished = List.copyOf(unfinished);
         missing = List.copyOf(missing);
         // An earlier version does not send them.
         notes = List.copyOf(Objects.requireNonNullElse(notes, List.of()));
+    }
+
+    /** The report of anything but a rollback. */
+    public SendReport(
+            String id,
+            String fileName,
+            long fileBytes,
+            int members,
+            int verified,
+            int failed,
+            long verifiedBytes,
+            long bytesSent,
+            double seconds,
+            boolean done,
+            @Nullable String error,
+            List<Unfinished> unfinished,
+            List<Missing> missing,
+            List<String> notes,
+            @Nullable Hooks hooks,
+            @Nullable Rehearsal rehearsal) {
+        this(
+                id,
+                fileName,
+                fileBytes,
+                members,
+                verified,
+                failed,
+                verifiedBytes,
+                bytesSent,
+                seconds,
+                done,
+                error,
+                unfinished,
+                missing,
+                notes,
+                hooks,
+                rehearsal,
+                null);
     }
 
     /** The report of a file, of which all is sent. */

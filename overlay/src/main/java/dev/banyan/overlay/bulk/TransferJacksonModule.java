@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -62,6 +63,7 @@ public final class TransferJacksonModule extends RecordModule {
                         Takers.class,
                         OriginFetch.class,
                         Release.class,
+                        RollbackTarget.class,
                         InlineContent.class,
                         ResultEntry.class,
                         HookRun.class,

@@ -8,6 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,11 +21,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "releases",
         description = {
-            "Prints the versions of received directories: at how many members each is the present one, and at how many it is kept.",
-            "'banyan rollback NAME' has the members go back to the version before."
+            "List the versions of received directories.",
+            "Shows on how many members each version is current or kept, and names the members that run another version than the rest, or none."
         })
 public final class ReleasesCommand implements Runnable {
-    private static final int SHOWN_DIGITS = 12;
+    /** Leading digits of a version ID that commands print. */
+    static final int SHOWN_DIGITS = 12;
+
+    private static final int LISTED_MAX = 50;
 
     private final Console console;
 
@@ -96,8 +102,49 @@ public final class ReleasesCommand implements Runnable {
         } else {
             table.lines(console.resultColumns()).forEach(console::print);
         }
+        report.versions().stream()
+                .map(Version::name)
+                .distinct()
+                .sorted()
+                .forEach(directory -> noteDifferences(directory, report));
         if (!report.silent().isEmpty()) {
             console.note("banyan: no answer from " + String.join(", ", report.silent()));
         }
+    }
+
+    /** Names the members that do not run the most common version. The nodes that sent the directory are not expected to have it. */
+    private void noteDifferences(String directory, ReleasesReport report) {
+        Map<String, List<String>> running = new TreeMap<>();
+        Set<String> without = new TreeSet<>(report.members());
+        for (Version version : report.versions()) {
+            if (version.name().equals(directory)) {
+                without.remove(version.source());
+                if (version.present()) {
+                    without.remove(version.member());
+                    running.computeIfAbsent(version.version(), id -> new ArrayList<>())
+                            .add(version.member());
+                }
+            }
+        }
+        int most = running.values().stream().mapToInt(List::size).max().orElse(0);
+        boolean isTie = running.values().stream()
+                        .filter(members -> members.size() == most)
+                        .count()
+                > 1;
+        running.forEach((id, members) -> {
+            if (isTie || members.size() < most) {
+                console.note("banyan: " + directory + " is at version " + id.substring(0, SHOWN_DIGITS) + " on "
+                        + listed(members));
+            }
+        });
+        if (!without.isEmpty()) {
+            console.note("banyan: " + directory + " is not on " + listed(List.copyOf(without)));
+        }
+    }
+
+    private static String listed(List<String> members) {
+        int more = members.size() - LISTED_MAX;
+        return String.join(", ", members.subList(0, Math.min(members.size(), LISTED_MAX)))
+                + (more > 0 ? " and " + more + " more (see --json)" : "");
     }
 }

@@ -11,9 +11,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rollback",
         description = {
-            "Has all other members of a running node's group go back to the version of a directory before the present one, and waits until they"
-                    + " have. Nothing is sent: members have it still (send --keep-versions).",
-            "'banyan releases NAME' prints the versions there are."
+            "Roll a directory back to its previous version.",
+            "Undoes the latest release that a selected member runs. Each member verifies its copy, switches to it and runs its hook;"
+                    + " a member that lacks the version downloads it from another. 'banyan releases NAME' lists the versions."
         })
 public final class RollbackCommand implements Runnable {
     private final Console console;
@@ -25,7 +25,8 @@ public final class RollbackCommand implements Runnable {
     @Option(
             names = "--version-id",
             paramLabel = "DIGITS",
-            description = "Back or forth to this version: its first digits, as 'banyan releases' prints them.")
+            description =
+                    "Switch to this version, older or newer: its leading digits, as 'banyan releases' prints them.")
     private @Nullable String version;
 
     @Mixin
@@ -58,6 +59,6 @@ public final class RollbackCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         new SentReport(console, signals, node, wait, json)
-                .follow(client, client.rollback(name, Optional.ofNullable(version), targets.others(console, client)));
+                .follow(client, client.rollback(name, Optional.ofNullable(version), targets.members(console, client)));
     }
 }

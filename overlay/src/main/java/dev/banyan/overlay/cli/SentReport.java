@@ -16,6 +16,9 @@ final class SentReport {
     /** Members that an error names. */
     private static final int FAILURES_MAX = 5;
 
+    /** Outcomes of members that still get the file if they return. */
+    private static final List<String> AWAY = List.of("GONE", "LEFT");
+
     private final Console console;
     private final Signals signals;
     private final NodeOptions node;
@@ -40,6 +43,14 @@ final class SentReport {
      * @throws CommandFailedException if fewer members have it than it waits for
      */
     void follow(AdminClient client, SendReport begun) {
+        if (begun.rollbackVersion() != null) {
+            String line = begun.fileName() + ": rolling back to version " + shortVersion(begun);
+            if (json || wait.isForNobody()) {
+                console.note("banyan: " + line);
+            } else {
+                console.print(line);
+            }
+        }
         begun.notes().forEach(note -> console.note("banyan: " + note));
         SendReport report = wait.isForNobody() ? begun : watch(client, begun);
         if (json) {
@@ -56,6 +67,16 @@ final class SentReport {
         }
     }
 
+    private static String shortVersion(SendReport rollback) {
+        return String.valueOf(rollback.rollbackVersion()).substring(0, ReleasesCommand.SHOWN_DIGITS);
+    }
+
+    /** A plain second rollback would go back one more version. */
+    private static String retry(SendReport rollback) {
+        return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
+                + "'";
+    }
+
     private SendReport watch(AdminClient client, SendReport begun) {
         AtomicInteger signal = new AtomicInteger();
         Thread waiting = Thread.currentThread();
@@ -63,7 +84,9 @@ final class SentReport {
             signal.set(number);
             waiting.interrupt();
         }));
-        try (Progress progress = console.steadyProgress("sending", begun.fileBytes(), "to each")) {
+        try (Progress progress = begun.rollbackVersion() != null
+                ? bytes -> {}
+                : console.steadyProgress("sending", begun.fileBytes(), "to each")) {
             try {
                 return watch(client, begun, progress);
             } finally {
@@ -147,7 +170,11 @@ final class SentReport {
                 .collect(Collectors.joining(", "));
         int more = report.hooks().failures().size() - FAILURES_MAX;
         throw new CommandFailedException("the hook for " + report.fileName() + " has not worked at " + where
-                + (more > 0 ? " and " + more + " more" : "") + "; send it again to run it there once more");
+                + (more > 0 ? " and " + more + " more" : "")
+                + (report.rollbackVersion() == null
+                        ? "; send it again to run it there once more"
+                        : "; to run it again, use " + retry(report)
+                                + " with the same members, on a node that hook-from names"));
     }
 
     private static void requireAll(SendReport report) {
@@ -158,10 +185,19 @@ final class SentReport {
             throw new CommandFailedException("nobody has received " + report.fileName()
                     + ": the node knows no other member of its group; 'banyan" + " status' shows whom it knows");
         }
-        if (!complete(report)) {
-            throw new CommandFailedException(report.fileName() + " is missing at "
-                    + (report.members() - report.verified()) + " of " + report.members()
-                    + " members; those that come back soon (banyan.bulk.keep at the node) get it all the same");
+        int missing = report.members() - report.verified();
+        if (missing > 0 && report.rollbackVersion() != null) {
+            throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
+                    + " of " + report.members() + " members; to repeat it, use " + retry(report)
+                    + " with the same members");
+        }
+        if (missing > 0) {
+            boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
+            throw new CommandFailedException(
+                    report.fileName() + " is missing at " + missing + " of " + report.members() + " members"
+                            + (mayReturn
+                                    ? "; those that come back soon (banyan.bulk.keep at the node) get it all the same"
+                                    : ""));
         }
         requireHooks(report);
     }

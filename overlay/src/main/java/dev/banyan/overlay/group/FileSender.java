@@ -15,15 +15,13 @@ import dev.banyan.overlay.bulk.store.SourceFile;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
-import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.membership.ControlSystem;
-import dev.banyan.overlay.release.SendTimes;
 import dev.banyan.overlay.release.SentDirectory;
+import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,12 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /** Opens what the application sends to one group, describes it in a header and hands it to the group. Any thread. */
 final class FileSender {
@@ -60,6 +56,7 @@ final class FileSender {
     private final IntSupplier receivers;
     private final MemberLabels labels;
     private final TransferTraces traces;
+    private final ReleaseStamps stamps;
     private final CompletableFuture<String> ended;
     private final Spool spool;
     /** What this node has sent: its receivers have an earlier version then. What was not sent for longest goes first. */
@@ -78,6 +75,7 @@ final class FileSender {
             IntSupplier receivers,
             MemberLabels labels,
             TransferTraces traces,
+            ReleaseStamps stamps,
             CompletableFuture<String> ended) {
         this.name = name;
         this.host = host;
@@ -85,6 +83,7 @@ final class FileSender {
         this.receivers = receivers;
         this.labels = labels;
         this.traces = traces;
+        this.stamps = stamps;
         this.ended = ended;
         this.spool = new Spool(host.settings().spool(), host.settings().chunkBytesMax());
     }
@@ -120,49 +119,49 @@ final class FileSender {
 
     private Transfer sendDirectory(Path directory, String name, Takers takers, SendOptions options)
             throws StoreException {
+        // Before the scan, so that a large release does not overtake one that begins while it is read.
+        long stamp = options.rehearsal() ? 0 : stamps.next(name, takers.names());
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
-        OutgoingTransfer transfer =
-                begin(name, sent.content(), FileTraits.UNKNOWN, Optional.of(sent.release()), takers, options);
+        OutgoingTransfer transfer = begin(
+                name,
+                sent.content(),
+                FileTraits.UNKNOWN,
+                Optional.of(sent.release().sentAt(stamp)),
+                takers,
+                options);
         transfer.note(sent.notes());
         return transfer;
     }
 
     /**
-     * Has the members go back to a version of a directory that they have.
+     * Tells members to roll back a directory.
      *
-     * @param version all digits of it
-     * @param here has this node go back
+     * @param selection their names, which may include this node's; empty for all
      */
-    Transfer sendBack(String name, String version, Releases.Here here, SendOptions options) {
+    OutgoingTransfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options) {
         requireMember(name);
-        Takers takers = takers(name, options);
+        NodeId self = host.self();
+        Takers takers = selection.equals(List.of(self.name())) ? new Takers(selection) : takers(name, options);
+        Release release = Release.rollback(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        Release release = new Release(Release.FORMAT, version, 0, 0, false);
         TransferHeader header = header(name, nothing, FileTraits.UNKNOWN, Optional.of(release), takers, false);
         OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), group);
-        goBack(transfer, here);
+        transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
     }
 
-    private void goBack(OutgoingTransfer transfer, Releases.Here here) {
-        Hooks hooks = host.hooks();
-        AtomicReference<Hooks.@Nullable Owed> owed = new AtomicReference<>();
-        List<String> troubles =
-                here.goBack(transfer.header().release().map(Release::sentAt).orElse(0L), (target, what, wasThere) -> {
-                    if (hooks.areStartedBy(transfer.header())) {
-                        owed.set(hooks.owe(transfer.header(), target, what, wasThere));
-                    }
-                });
-        transfer.note(troubles);
-        Hooks.Owed hook = owed.get();
-        if (hook != null && troubles.isEmpty()) {
-            transfer.runsHook(HookRun.UNDER_WAY);
-            hooks.run(hook, transfer::runsHook);
-        } else if (hook != null) {
-            hooks.forget(hook);
-        }
+    /** Sends a stored version to a member that needs it for a rollback. */
+    Transfer supply(String fileName, SentDirectory version, String member) {
+        requireMember(fileName, version.content());
+        return begin(
+                fileName,
+                version.content(),
+                FileTraits.UNKNOWN,
+                Optional.of(version.release()),
+                new Takers(List.of(member)),
+                SendOptions.defaults());
     }
 
     /**
@@ -377,7 +376,7 @@ final class FileSender {
                     stripes,
                     Optional.of(takers),
                     Optional.empty(),
-                    release.map(directory -> directory.sentAt(SendTimes.next())));
+                    release);
             return rehearsal ? header.rehearsal() : header;
         } catch (IllegalArgumentException e) {
             host.transfers().abandon(source);

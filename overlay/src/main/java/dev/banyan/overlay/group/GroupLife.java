@@ -107,6 +107,7 @@ final class GroupLife {
             GroupView view,
             Tables tables,
             QuestionDesk questions,
+            Releases releases,
             ControlSystem system,
             Owner owner) {
         this.name = name;
@@ -116,14 +117,21 @@ final class GroupLife {
         this.system = system;
         this.owner = owner;
         GroupSettings settings = host.settings();
-        this.loop = new GroupLoop(name, host, view, tables, questions, new FromLoop());
+        this.loop = new GroupLoop(name, host, view, tables, questions, releases, new FromLoop());
         this.tree = new LastingRef<>("tree builder of group " + name, settings.rebuildMail());
         this.streaming = new LastingRef<>("streaming actor of group " + name, settings.rebuildMail());
         RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
         this.builder = new BuilderCore(
                 settings.builder().protocol(), settings.builder().create(host.member(), random));
         this.sender = new FileSender(
-                name, host, streaming::tell, () -> known.size() - 1, new MemberLabels(tables), view.traces(), ended);
+                name,
+                host,
+                streaming::tell,
+                () -> known.size() - 1,
+                new MemberLabels(tables),
+                view.traces(),
+                releases.stamps(),
+                ended);
     }
 
     /** Whether it is to {@link #takePart} now; false if it has ended before its turn. Call once. */
@@ -341,9 +349,12 @@ final class GroupLife {
         return sender.send(file, name, options);
     }
 
-    /** As {@link FileSender#sendBack}. */
-    Transfer sendBack(String directory, String version, Releases.Here here, SendOptions options) {
-        return sender.sendBack(directory, version, here, options);
+    FileSender sender() {
+        return sender;
+    }
+
+    GroupHost host() {
+        return host;
     }
 
     /** @param begun told when the transfer of the stream has begun */

@@ -107,7 +107,14 @@ final class GroupLoop implements GroupActions, StreamsOwner {
      * @param tables hear what becomes of shared values
      * @param questions hears what this node is asked, and what others answer
      */
-    GroupLoop(String name, GroupHost host, GroupView view, Tables tables, QuestionDesk questions, Listener listener) {
+    GroupLoop(
+            String name,
+            GroupHost host,
+            GroupView view,
+            Tables tables,
+            QuestionDesk questions,
+            Releases releases,
+            Listener listener) {
         this.tables = tables;
         this.questions = questions;
         this.name = name;
@@ -115,7 +122,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
         this.listener = listener;
         this.loop = host.links().nextGroupLoop();
         GroupSettings settings = host.settings();
-        this.transfers = new GroupTransfers(name, this, host, view, listener::order);
+        this.transfers = new GroupTransfers(name, this, host, view, releases, listener::order);
         this.live = new LiveShell(new LiveShell.Wiring(
                 host.self(),
                 loop,

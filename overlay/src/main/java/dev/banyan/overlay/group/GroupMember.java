@@ -116,16 +116,12 @@ public final class GroupMember implements Group {
         this.tables = new Tables(
                 name, settings.state().valueBytesMax(), (table, value) -> Callbacks.handOver(loop().put(table, value)));
         this.questions = new QuestionDesk(settings.state().valueBytesMax(), new Asked());
-        this.life = new GroupLife(name, host, control, view, tables, questions, system, new FromLife());
+        this.releases = new Releases(questions, settings.state().valueBytesMax(), () -> life, this::resolve);
+        this.life = new GroupLife(name, host, control, view, tables, questions, releases, system, new FromLife());
         this.lifeCount = 1;
         this.labels = new MemberLabels(tables);
         labels.write(settings.labels());
         this.addressees = new GroupAddressees(host.self().name(), labels, this::memberNames);
-        this.releases = new Releases(
-                questions,
-                settings.state().valueBytesMax(),
-                () -> life.loop().transfers().receiveDirectory(),
-                (directory, version, here, options) -> life.sendBack(directory, version, here, options));
         this.roundTrips = new RoundTrips(questions, this::loop);
         this.topics = new Topics(name, new PresentStreams(), settings.topic(), host.nanoClock(), addressees);
         ended.thenRun(() -> placed.completeExceptionally(
@@ -236,7 +232,8 @@ public final class GroupMember implements Group {
             if (leaving) {
                 return Optional.empty();
             }
-            GroupLife next = new GroupLife(name, host, control, view, tables, questions, system, new FromLife());
+            GroupLife next =
+                    new GroupLife(name, host, control, view, tables, questions, releases, system, new FromLife());
             receiveDirectory.ifPresent(next.loop().transfers()::receiveInto);
             next.tell(upLimit(upLimitBitsPerSecond));
             lifeCount++;
@@ -351,7 +348,7 @@ public final class GroupMember implements Group {
         life.resume(next);
     }
 
-    /** Calls with each file that arrives complete and verified, on some thread; must not block. */
+    /** Calls with each file that arrives complete and verified, unless it was here already, on some thread; must not block. */
     public void onReceived(Consumer<ReceivedFile> listener) {
         view.onReceived(listener);
     }

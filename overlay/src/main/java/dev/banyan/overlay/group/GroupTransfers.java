@@ -14,18 +14,15 @@ import dev.banyan.overlay.bulk.store.SourceContent;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.release.SendTimes;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.net.InetSocketAddress;
@@ -33,7 +30,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +73,7 @@ final class GroupTransfers {
     private final GroupLoop group;
     private final GroupHost host;
     private final GroupView view;
+    private final Releases releases;
     private final Fetches fetches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
@@ -85,12 +85,19 @@ final class GroupTransfers {
     private String endReason = "";
 
     /** @param orders takes what the application wants of transfers later */
-    GroupTransfers(String name, GroupLoop group, GroupHost host, GroupView view, Consumer<GroupCommand> orders) {
+    GroupTransfers(
+            String name,
+            GroupLoop group,
+            GroupHost host,
+            GroupView view,
+            Releases releases,
+            Consumer<GroupCommand> orders) {
         this.name = name;
         this.self = host.self();
         this.group = group;
         this.host = host;
         this.view = view;
+        this.releases = releases;
         this.receiveDirectory = host.settings().receiveDirectory();
         this.fetches = new Fetches(group, host, this, orders);
     }
@@ -207,7 +214,7 @@ final class GroupTransfers {
         } else {
             view.traces().takes(header, effect.trace());
         }
-        header.release().map(Release::sentAt).ifPresent(SendTimes::heard);
+        releases.stamps().observe(header.stamp().millis());
         Sending send = sending.get(header.id());
         long number = ++runs;
         News news = new News(header, number, fetches.growth(header));
@@ -223,12 +230,64 @@ final class GroupTransfers {
         } else if (header.isRehearsal()) {
             runner = host.transfers().rehearse(core, directoryFor(header), news);
         } else {
-            runner = host.transfers().receive(core, directoryFor(header), effect.content(), news);
+            runner = receive(core, effect.content(), news);
         }
         running.put(header.id(), new Run(number, runner));
         if (!header.isRehearsal()) {
-            view.started(header, send != null, directoryFor(header));
+            view.started(header, send != null, directoryFor(header).filter(directory -> !isSupply(header)));
         }
+        if (send != null && send.transfer().includesSelf()) {
+            rollBackHere(send.transfer());
+        }
+    }
+
+    private static boolean isSupply(TransferHeader header) {
+        return header.release().filter(Release::isSupply).isPresent();
+    }
+
+    private TransferRunner receive(TransferCore core, Optional<InlineContent> content, News news) {
+        TransferHeader header = core.header();
+        Optional<Path> directory = directoryFor(header);
+        if (directory.isEmpty()) {
+            return host.transfers().relay(core, TransferFactory.NO_DIRECTORY, news);
+        }
+        if (isSupply(header)) {
+            Optional<Runnable> whenOver = releases.supply().accept(header);
+            if (whenOver.isEmpty()) {
+                return host.transfers().relay(core, "this member is not waiting for that version", news);
+            }
+            news.over.thenRun(whenOver.get());
+        }
+        CompletableFuture<Void> ready =
+                header.release().filter(Release::isReturn).isPresent()
+                        ? releases.supply().obtain(header, directory.get())
+                        : CompletableFuture.completedFuture(null);
+        return host.transfers().receive(core, directory.get(), content, news.arrival, ready, news);
+    }
+
+    /** A node does not receive its own transfers, so it applies its own rollback here. */
+    private void rollBackHere(OutgoingTransfer transfer) {
+        TransferHeader header = transfer.header();
+        Arrival arrival = new Arrival(host.hooks(), header);
+        Consumer<MemberState> tell = state -> group.later(() -> {
+            if (!transfer.isDone()) {
+                transfer.ownState(arrival.reported(state)).ifPresent(others -> resultsChanged(transfer, others));
+            }
+        });
+        Path directory = receiveDirectory.orElse(null);
+        if (directory == null) {
+            tell.accept(new MemberState.Failed(TransferFactory.NO_DIRECTORY));
+            return;
+        }
+        releases.supply()
+                .obtain(header, directory)
+                .thenCompose(ready -> host.transfers().<MemberState>onDisk(() -> {
+                    host.transfers().directories().reportingTo(arrival).rollBack(directory, header);
+                    return new MemberState.Verified();
+                }))
+                .exceptionally(failure -> new MemberState.Failed(String.valueOf(
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+                .thenAccept(state -> arrival.stateChanged(state, tell));
     }
 
     /**
@@ -294,11 +353,17 @@ final class GroupTransfers {
     }
 
     void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
-        outcome.ifPresent(known -> view.results(id, known));
         Sending send = sending.get(id);
-        if (send != null) {
-            outcome.ifPresent(send.transfer()::update);
+        if (send == null) {
+            outcome.ifPresent(known -> view.results(id, known));
+        } else {
+            outcome.ifPresent(known -> resultsChanged(send.transfer(), known));
         }
+    }
+
+    private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
+        view.results(transfer.header().id(), transfer.counted(others));
+        transfer.update(others);
     }
 
     /**
@@ -340,14 +405,16 @@ final class GroupTransfers {
         /** Has the bytes of fetched content for clients; null if there are none. */
         private final @Nullable Growth growth;
 
-        /** The hook that is to run once the file has its name; null if there is none. */
-        private volatile Hooks.@Nullable Owed hook;
+        private final Arrival arrival;
+        /** Completes when this node has the file, will not get it, or the transfer has ended. */
+        private final CompletableFuture<Void> over = new CompletableFuture<>();
 
         News(TransferHeader header, long number, @Nullable Growth growth) {
             this.header = header;
             this.id = header.id();
             this.number = number;
             this.growth = growth;
+            this.arrival = new Arrival(host.hooks(), header);
         }
 
         @Override
@@ -375,33 +442,25 @@ final class GroupTransfers {
 
         @Override
         public void naming(Path target, Path what, boolean wasThere) throws StoreException {
-            if (host.hooks().areStartedBy(header)) {
-                hook = host.hooks().owe(header, target, what, wasThere);
-            }
+            arrival.naming(target, what, wasThere);
         }
 
         @Override
         public void stateChanged(MemberState state) {
-            Hooks.Owed owed = hook;
-            if (owed == null || !state.isFinal()) {
-                tellState(state);
-            } else if (state instanceof MemberState.Verified) {
-                tellHook(HookRun.UNDER_WAY);
-                host.hooks().run(owed, this::tellHook);
-            } else {
-                host.hooks().forget(owed);
-                tellState(state);
+            arrival.stateChanged(state, this::tellState);
+            if (state instanceof MemberState.Failed && arrival.isRepeat()) {
+                // It counts as received, but cannot be served from here.
+                linksWanted();
             }
-        }
-
-        private void tellHook(HookRun run) {
-            tellState(new MemberState.Verified(Optional.of(run)));
+            if (state.isFinal()) {
+                over.complete(null);
+            }
         }
 
         private void tellState(MemberState state) {
             group.later(() -> {
-                view.stateChanged(id, state);
-                tell((directory, now) -> directory.localState(now, id, state));
+                view.stateChanged(id, state, arrival.isUnchanged());
+                tell((directory, now) -> directory.localState(now, id, arrival.reported(state)));
                 if (header.origin().isPresent()) {
                     fetches.stateChanged(header, state);
                 }
@@ -453,6 +512,7 @@ final class GroupTransfers {
 
         @Override
         public void ended() {
+            over.complete(null);
             group.later(() -> {
                 Run run = running.get(id);
                 if (run != null && run.number() == number) {

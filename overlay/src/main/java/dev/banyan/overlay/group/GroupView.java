@@ -162,7 +162,8 @@ final class GroupView {
         change(id, entry -> entry.withLimit(bitsPerSecond));
     }
 
-    synchronized void stateChanged(TransferId id, MemberState state) {
+    /** @param unchanged whether this node had the content under that name before */
+    synchronized void stateChanged(TransferId id, MemberState state, boolean unchanged) {
         TransferEntry entry = entries.get(id);
         if (state instanceof MemberState.Verified verified) {
             // The hook may end after the transfer.
@@ -176,7 +177,7 @@ final class GroupView {
         } else if (state instanceof MemberState.Verified && !entry.source()) {
             change(id, TransferEntry::completed);
             if (entry.state() != TransferStatus.State.COMPLETE) {
-                entry.directory().ifPresent(directory -> arrived(entry, directory));
+                entry.directory().ifPresent(directory -> arrived(entry, directory, unchanged));
             }
         }
     }
@@ -236,7 +237,7 @@ final class GroupView {
         }
     }
 
-    private void arrived(TransferEntry entry, Path directory) {
+    private void arrived(TransferEntry entry, Path directory, boolean unchanged) {
         TransferHeader header = entry.header();
         ReceivedFile file = new ReceivedFile(
                 header.id().toString(),
@@ -245,7 +246,9 @@ final class GroupView {
                 entry.fileBytes(),
                 header.release().isPresent());
         received.publish(file);
-        fileListeners.forEach(listener -> listener.accept(file));
+        if (!unchanged) {
+            fileListeners.forEach(listener -> listener.accept(file));
+        }
     }
 
     void close() {

@@ -7,7 +7,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.bulk.directory.TransferOutcome;
-import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.time.Duration;
 import java.util.Comparator;
@@ -37,7 +37,10 @@ final class OutgoingTransfer implements Transfer {
     private volatile TransferProgress progress;
     private volatile long bytesSent;
     private volatile @Nullable TransferOutcome latest;
-    private volatile Optional<HookRun> ownHook = Optional.empty();
+    private volatile Optional<Rollback> rollback = Optional.empty();
+    /** In a rollback, how far this node itself is. */
+    private MemberState ownState = new MemberState.Receiving(0);
+
     private volatile List<String> notes = List.of();
     private volatile long endNanos = Long.MAX_VALUE;
     private volatile String endReason = "";
@@ -166,17 +169,30 @@ final class OutgoingTransfer implements Transfer {
                 p.hooks());
     }
 
-    /** This node does what it tells the others, and runs its own hook for that: it is one of the members then. Any thread. */
-    synchronized void runsHook(HookRun run) {
-        ownHook = Optional.of(run);
-        TransferOutcome known = latest;
-        if (known != null) {
-            update(known);
-        }
+    /** Call before the transfer begins. */
+    void isRollback(Rollback what) {
+        rollback = Optional.of(what);
     }
 
-    private TransferOutcome withOwnHook(TransferOutcome outcome) {
-        return ownHook.map(run -> outcome.withSource(header.source(), run)).orElse(outcome);
+    /** Whether this is a rollback that applies to this node too. */
+    boolean includesSelf() {
+        return rollback.filter(Rollback::includesSelf).isPresent();
+    }
+
+    @Override
+    public Optional<String> rollbackVersion() {
+        return rollback.map(what -> what.plan().version().text());
+    }
+
+    /** This node's own part in a rollback has advanced. Returns the last results of the others, to be passed to {@link #update} again. */
+    synchronized Optional<TransferOutcome> ownState(MemberState state) {
+        ownState = state;
+        return Optional.ofNullable(latest);
+    }
+
+    /** The results as they are shown to the user. */
+    synchronized TransferOutcome counted(TransferOutcome others) {
+        return rollback.map(what -> what.results(others, ownState)).orElse(others);
     }
 
     /** More is known of the receivers; what comes after the result changes nothing here. */
@@ -185,7 +201,7 @@ final class OutgoingTransfer implements Transfer {
             return;
         }
         latest = others;
-        TransferOutcome outcome = withOwnHook(others);
+        TransferOutcome outcome = counted(others);
         progress = Receivers.progress(fileBytes.getAsLong(), outcome, bytesSent);
         if (outcome.sourceFailure().isPresent()) {
             fail(outcome.sourceFailure().get());
@@ -194,11 +210,11 @@ final class OutgoingTransfer implements Transfer {
         }
     }
 
-    /** The transfer was ended before all had it. */
+    /** The transfer has ended. If only this node's own part in a rollback is left, that is still awaited. */
     synchronized void ended(TransferOutcome outcome, String reason) {
-        if (!result.isDone()) {
+        if (!result.isDone() && !outcome.complete()) {
             progress = over(progress);
-            complete(withOwnHook(outcome), reason);
+            complete(counted(outcome), reason);
         }
     }
 

@@ -8,9 +8,13 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.store.Naming;
 import dev.banyan.overlay.release.HeldVersion;
-import dev.banyan.overlay.release.ReceivedDirectories;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.RollbackPlan;
+import dev.banyan.overlay.release.core.RollbackRefusedException;
+import dev.banyan.overlay.release.core.Survey;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
 import java.io.IOException;
@@ -19,69 +23,78 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which versions of directories members have, and the order to go back to one. Any thread. */
+/** Lists the versions of directories that the members have, and starts rollbacks. Any thread. */
 final class Releases {
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
     private static final String TOPIC = Tables.RESERVED + "releases";
     private static final Duration WITHIN = Duration.ofSeconds(2);
-    /** Length of a version in an answer, besides the names in it. */
-    private static final int VERSION_BYTES = 350;
-
-    /** Sends the order. */
-    @FunctionalInterface
-    interface Order {
-        Transfer send(String directory, String version, Here here, SendOptions options);
-    }
-
-    /** Has the node that gives the order go back too. */
-    @FunctionalInterface
-    interface Here {
-        /**
-         * @param sentMillis when that was ordered
-         * @param naming hears of it before
-         * @return what the person who orders it must know, in sentences; nothing if all is well
-         */
-        List<String> goBack(long sentMillis, Naming naming);
-    }
+    /** Length of a version in an answer, without the names of its directory, transfer and source. */
+    private static final int VERSION_BYTES = 440;
+    /** Members that one note lists. */
+    private static final int LISTED_MAX = 20;
 
     private final Questions<String, List<HeldVersion>> questions;
     private final int answerBytesMax;
-    private final Supplier<Optional<Path>> receiveDirectory;
-    private final Order order;
+    private final Supplier<GroupLife> life;
+    private final UnaryOperator<List<String>> resolver;
+    private final ReleaseStamps stamps;
+    private final VersionSupply supply;
 
     /**
-     * Answers the others from now on.
+     * Answers the other members from now on.
      *
      * @param answerBytesMax longest answer
+     * @param resolver turns names, labels and selectors into names of members
      */
-    Releases(QuestionDesk desk, int answerBytesMax, Supplier<Optional<Path>> receiveDirectory, Order order) {
+    Releases(QuestionDesk desk, int answerBytesMax, Supplier<GroupLife> life, UnaryOperator<List<String>> resolver) {
         this.questions =
                 desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
-        this.receiveDirectory = receiveDirectory;
-        this.order = order;
-        // As long as this node is a member.
+        this.life = life;
+        this.resolver = resolver;
+        this.stamps = new ReleaseStamps(desk, this::appliedMillis);
+        this.supply = new VersionSupply(desk, life);
         questions.answer(this::held);
+    }
+
+    ReleaseStamps stamps() {
+        return stamps;
+    }
+
+    VersionSupply supply() {
+        return supply;
+    }
+
+    private Optional<Path> receiveDirectory() {
+        return life.get().loop().transfers().receiveDirectory();
+    }
+
+    private long appliedMillis(String name) {
+        Optional<Path> in = receiveDirectory();
+        try {
+            return in.isEmpty()
+                    ? 0
+                    : life.get().host().transfers().directories().appliedMillis(in.get(), name);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("{} has no readable versions of {}", in, name, e);
+            return 0;
+        }
     }
 
     /** @param directory name, or nothing for all */
     private List<HeldVersion> held(String directory) {
-        Optional<Path> in = receiveDirectory.get();
+        Optional<Path> in = receiveDirectory();
         if (in.isEmpty()) {
             return List.of();
         }
@@ -92,7 +105,7 @@ final class Releases {
         }
     }
 
-    /** Those that directories have now first, then the newest. */
+    /** Current versions first, then the newest. */
     private List<HeldVersion> fitting(List<HeldVersion> all) {
         List<HeldVersion> ordered = new ArrayList<>(all);
         ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
@@ -100,7 +113,8 @@ final class Releases {
         int bytes = 0;
         int count = 0;
         for (HeldVersion version : ordered) {
-            bytes += VERSION_BYTES + version.name().getBytes(StandardCharsets.UTF_8).length;
+            String names = version.name() + version.transfer() + version.source();
+            bytes += VERSION_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
             count += bytes <= answerBytesMax ? 1 : 0;
         }
         if (count < ordered.size()) {
@@ -111,20 +125,48 @@ final class Releases {
 
     CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
         return questions.ask(directory.orElse(""), WITHIN).thenApply(answers -> {
+            SortedMap<String, Survey> surveys = new TreeMap<>();
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
-            answers.byMember()
-                    .forEach((member, held) -> byMember.put(
-                            member, held.stream().map(Releases::told).toList()));
+            answers.byMember().forEach((member, held) -> {
+                List<ReleaseVersion> versions = new ArrayList<>();
+                for (HeldVersion one : held) {
+                    Survey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
+                    versions.add(
+                            told(one, survey.of(member), named(held, one.name()).indexOf(one)));
+                }
+                byMember.put(member, List.copyOf(versions));
+            });
             return new GatheredAnswers<>(byMember, answers.without(), answers.silent());
         });
     }
 
-    private static ReleaseVersion told(HeldVersion held) {
+    private static List<HeldVersion> named(List<HeldVersion> held, String name) {
+        return held.stream().filter(version -> version.name().equals(name)).toList();
+    }
+
+    private static Survey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
+        SortedMap<String, History> histories = new TreeMap<>();
+        List<String> older = new ArrayList<>();
+        answers.byMember().forEach((member, held) -> {
+            histories.put(member, HeldVersion.historyOf(named(held, name)));
+            if (held.stream().anyMatch(version -> version.content() == null)) {
+                older.add(member);
+            }
+        });
+        return new Survey(histories, older);
+    }
+
+    /** @param index of the version in the history */
+    private static ReleaseVersion told(HeldVersion held, History history, int index) {
+        Version version = history.versions().get(index);
+        Optional<VersionId> before = held.present()
+                ? history.predecessor()
+                : version.replaced().map(id -> history.find(id).map(Version::id).orElse(id));
         return new ReleaseVersion(
                 held.name(),
-                held.version(),
+                version.id().text(),
                 held.present(),
-                held.before(),
+                before.map(VersionId::text).orElse(""),
                 held.transfer(),
                 held.source(),
                 held.bytes(),
@@ -134,68 +176,45 @@ final class Releases {
     }
 
     CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        return ask(Optional.of(directory)).thenApply(answers -> {
-            List<ReleaseVersion> held = answers.byMember().values().stream()
-                    .flatMap(Collection::stream)
-                    .toList();
-            if (held.isEmpty()) {
-                throw new OverlayException("no member has received a directory " + directory
-                        + "; 'banyan releases' prints those there are");
-            }
-            String to = version.map(digits -> named(directory, digits, held)).orElseGet(() -> before(directory, held));
-            return order.send(
-                    directory,
-                    to,
-                    (sentMillis, naming) -> goBackHere(directory, to, options, sentMillis, naming),
-                    options);
-        });
+        return questions
+                .ask(directory, WITHIN)
+                .thenApplyAsync(answers -> rollback(directory, version, options, answers), Callbacks.POOL);
     }
 
-    /** The order does not come to the node that gives it. @return what the person who orders it must know */
-    private List<String> goBackHere(
-            String directory, String version, SendOptions options, long sentMillis, Naming naming) {
-        return receiveDirectory
-                .get()
-                .filter(in -> options.receivers().isEmpty())
-                .map(in -> ReceivedDirectories.goBack(in, directory, version, sentMillis, naming))
-                .orElse(List.of());
-    }
-
-    private static String named(String directory, String digits, List<ReleaseVersion> held) {
-        TreeSet<String> found = held.stream()
-                .map(ReleaseVersion::version)
-                .filter(version -> version.startsWith(digits))
-                .collect(Collectors.toCollection(TreeSet::new));
-        if (digits.isEmpty() || found.size() != 1) {
-            throw new OverlayException(found.size() + " versions of " + directory + " begin with '" + digits
-                    + "', not one; 'banyan releases " + directory + "' prints them");
+    private Transfer rollback(
+            String directory,
+            Optional<String> version,
+            SendOptions options,
+            GatheredAnswers<List<HeldVersion>> answers) {
+        if (options.rehearsal()) {
+            throw new OverlayException(
+                    "a rollback has no dry run; 'banyan releases " + directory + "' lists the versions");
         }
-        return found.first();
+        List<String> selection = resolver.apply(options.receivers());
+        RollbackPlan plan;
+        try {
+            plan = RollbackPlan.of(directory, survey(answers, directory), selection, version);
+        } catch (RollbackRefusedException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+        List<String> silent = answers.silent().stream()
+                .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
+                .toList();
+        List<String> notes = new ArrayList<>();
+        note(notes, "the version was chosen without an answer from ", silent);
+        note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
+        note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());
+        OutgoingTransfer transfer = life.get().sender().rollBack(directory, plan, selection, options);
+        transfer.note(List.copyOf(notes));
+        return transfer;
     }
 
-    /** What most members had before the version that most of them have. */
-    private static String before(String directory, List<ReleaseVersion> held) {
-        List<ReleaseVersion> present =
-                held.stream().filter(ReleaseVersion::isPresent).toList();
-        String now = most(present, ReleaseVersion::version);
-        return Optional.of(most(
-                        present.stream()
-                                .filter(version -> version.version().equals(now))
-                                .toList(),
-                        ReleaseVersion::before))
-                .filter(before ->
-                        held.stream().anyMatch(version -> version.version().equals(before)))
-                .orElseThrow(() -> new OverlayException("no member has a version of " + directory
-                        + " from before the present one any more; 'banyan releases " + directory
-                        + "' prints what there is"));
-    }
-
-    private static String most(List<ReleaseVersion> versions, Function<ReleaseVersion, String> what) {
-        Map<String, Long> counts =
-                versions.stream().collect(Collectors.groupingBy(what, TreeMap::new, Collectors.counting()));
-        return counts.entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse("");
+    private static void note(List<String> notes, String text, List<String> members) {
+        if (!members.isEmpty()) {
+            int more = members.size() - LISTED_MAX;
+            notes.add(text
+                    + String.join(", ", members.subList(0, Math.min(members.size(), LISTED_MAX)))
+                    + (more > 0 ? " and " + more + " more" : ""));
+        }
     }
 }

@@ -23,6 +23,8 @@ import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.Pacer;
+import dev.banyan.overlay.release.Activation;
+import dev.banyan.overlay.release.ReceivedDirectories;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -31,7 +33,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -57,12 +61,12 @@ public record TransferFactory(
         TransferSettings coreSettings,
         Pacer sourceLimit,
         LeftOvers leftOvers,
-        Directories directories,
+        ReceivedDirectories directories,
         Set<Running> running,
         LongSupplier nanoClock) {
     private static final Logger LOG = LoggerFactory.getLogger(TransferFactory.class);
 
-    private static final String NO_DIRECTORY =
+    static final String NO_DIRECTORY =
             "no receive directory is set: set banyan.bulk.receive-directory, or call Group.receiveInto";
 
     /** A transfer that was made and has not given everything back. */
@@ -151,13 +155,37 @@ public record TransferFactory(
         return register(listener, wiring -> TransferRunner.stream(wiring, core, stream));
     }
 
+    /**
+     * @param activations is told before a directory takes its name
+     * @param ready the copy is not opened before this completes; must not fail
+     */
     TransferRunner receive(
-            TransferCore core, Optional<Path> directory, Optional<InlineContent> content, TransferListener listener) {
+            TransferCore core,
+            Path directory,
+            Optional<InlineContent> content,
+            Activation.Listener activations,
+            CompletableFuture<Void> ready,
+            TransferListener listener) {
         return register(
                 listener,
-                wiring -> directory
-                        .map(path -> TransferRunner.receive(wiring, core, path, content, left(core.header())))
-                        .orElseGet(() -> TransferRunner.relay(wiring, core, NO_DIRECTORY)));
+                directories.reportingTo(activations),
+                wiring -> TransferRunner.receive(
+                        wiring, core, directory, content, CompletableFuture.allOf(left(core.header()), ready)));
+    }
+
+    /** Runs blocking work on the disk pool; fails if the pool is full or closed. */
+    <T> CompletableFuture<T> onDisk(Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean taken = disk.offer(() -> {
+            try {
+                result.complete(work.call());
+            } catch (Exception e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return taken
+                ? result
+                : CompletableFuture.failedFuture(new RejectedExecutionException("the disk queue is full"));
     }
 
     /** Takes part in a transfer in which nothing is sent. */
@@ -201,10 +229,15 @@ public record TransferFactory(
     }
 
     private TransferRunner register(TransferListener listener, Function<TransferRunner.Wiring, TransferRunner> maker) {
+        return register(listener, directories, maker);
+    }
+
+    private TransferRunner register(
+            TransferListener listener, Directories store, Function<TransferRunner.Wiring, TransferRunner> maker) {
         Running entry = new Running(listener);
         running.add(entry);
         entry.end.thenRun(() -> running.remove(entry));
-        TransferRunner runner = maker.apply(wiring(entry));
+        TransferRunner runner = maker.apply(wiring(entry, store));
         entry.runner = runner;
         return runner;
     }
@@ -240,7 +273,7 @@ public record TransferFactory(
         }
     }
 
-    private TransferRunner.Wiring wiring(TransferListener listener) {
+    private TransferRunner.Wiring wiring(TransferListener listener, Directories store) {
         EventLoop loop = service.nextLoop();
         return new TransferRunner.Wiring(
                 loop,
@@ -253,7 +286,7 @@ public record TransferFactory(
                 PooledByteBufAllocator.DEFAULT,
                 FileOpener.SYSTEM,
                 leftOvers,
-                directories,
+                store,
                 listener);
     }
 }

@@ -33,13 +33,14 @@ record HookNote(
     static final int FORMAT = 1;
 
     /** @param what is about to get the name */
-    static HookNote owed(TransferHeader header, Path target, Path what, boolean wasThere) throws IOException {
+    static HookNote owed(TransferHeader header, Path target, Path what, String version, boolean wasThere)
+            throws IOException {
         return new HookNote(
                 FORMAT,
                 target.toString(),
                 header.id().toString(),
                 header.source().name(),
-                header.release().map(release -> release.version()).orElse(""),
+                version,
                 inode(what),
                 wasThere,
                 "",
@@ -56,6 +57,11 @@ record HookNote(
 
     Path path() {
         return Path.of(target);
+    }
+
+    /** Whether this is a version of a directory that another one has replaced since. */
+    boolean isReplacedVersion() {
+        return !version.isEmpty() && !hasItsName();
     }
 
     /** Whether what arrived has the name now. */

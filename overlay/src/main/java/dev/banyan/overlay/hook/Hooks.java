@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class Hooks implements AutoCloseable {
 
     private final HookSettings settings;
     private final HookNotes notes;
+    private final BiConsumer<Path, String> succeeded;
     /** Decides who has its turn; the only thread for {@link #turns}. */
     private final ThreadPoolExecutor desk;
 
@@ -89,8 +91,10 @@ public final class Hooks implements AutoCloseable {
      *
      * @param directory for notes of what is owed; made when it is needed
      * @param node names its threads
+     * @param succeeded is told the name and version of a directory for which the hook has succeeded, perhaps repeatedly; may block
      */
-    public Hooks(HookSettings settings, Path directory, String node) {
+    public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> succeeded) {
+        this.succeeded = succeeded;
         this.settings = settings;
         this.notes = new HookNotes(directory);
         this.desk = threads(1, "banyan-" + node + "-hooks");
@@ -126,6 +130,8 @@ public final class Hooks implements AutoCloseable {
                 if (!Files.exists(note.path(), LinkOption.NOFOLLOW_LINKS)) {
                     notes.remove(note);
                 }
+                // Older nodes recorded the success nowhere else.
+                recordSuccess(note, note.result().get());
                 continue;
             }
             if (!note.run().isEmpty()) {
@@ -146,19 +152,26 @@ public final class Hooks implements AutoCloseable {
 
     /** Whether the program runs for what comes with that header. */
     public boolean areStartedBy(TransferHeader header) {
-        return header.origin().isEmpty() && settings.isStartedBy(header.source().name());
+        return header.origin().isEmpty() && areStartedBy(header.source().name());
+    }
+
+    /** Whether the program runs for what that node sends. */
+    public boolean areStartedBy(String sender) {
+        return settings.isStartedBy(sender);
     }
 
     /**
      * Notes that the program is to run for what is about to get its name. Blocking.
      *
      * @param what gets the name, wherever it is by now
-     * @param wasThere whether it was here before it was sent; then the program does not run if it has worked for it
+     * @param version ID of a directory's version; empty for a file
+     * @param wasThere whether it had the name before it was sent; then the program does not run if it has worked for it
      * @throws StoreException if that cannot be noted, so that it might be forgotten
      */
-    public Owed owe(TransferHeader header, Path target, Path what, boolean wasThere) throws StoreException {
+    public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
+            throws StoreException {
         try {
-            HookNote note = HookNote.owed(header, target, what, wasThere);
+            HookNote note = HookNote.owed(header, target, what, version, wasThere);
             Optional<HookNote> known =
                     notes.find(note.target(), note.transfer()).filter(earlier -> earlier.inode() == note.inode());
             if (known.isEmpty()) {
@@ -187,7 +200,10 @@ public final class Hooks implements AutoCloseable {
     private void arrive(Job job) {
         String target = job.note().target();
         Turn turn = turns.get(target);
-        if (turn == null && turns.size() >= NAMES_MAX) {
+        if (job.note().isReplacedVersion()) {
+            // Transfers report on threads of their own, so an earlier version can arrive here after a later one.
+            skip(job);
+        } else if (turn == null && turns.size() >= NAMES_MAX) {
             notes.remove(job.note());
             tell(job, HookRun.failed("hooks for " + NAMES_MAX + " other names wait here; send it again", List.of()));
         } else if (turn == null) {
@@ -199,10 +215,14 @@ public final class Hooks implements AutoCloseable {
             Job skipped = turn.next;
             turn.next = job;
             if (skipped != null && !skipped.isOfSameTransfer(job)) {
-                notes.remove(skipped.note());
-                tell(skipped, HookRun.failed("another version arrived before the hook could run", List.of()));
+                skip(skipped);
             }
         }
+    }
+
+    private void skip(Job job) {
+        notes.remove(job.note());
+        tell(job, HookRun.failed("another version arrived before the hook could run", List.of()));
     }
 
     private void begin(HookNote note) {
@@ -234,12 +254,16 @@ public final class Hooks implements AutoCloseable {
             }
             LOG.info("runs the hook for {} of {}", note.target(), note.source());
             try {
-                return process.run();
+                Optional<HookRun> result = process.run();
+                result.ifPresent(how -> log(note, how));
+                return result;
             } finally {
                 running.remove(process);
             }
         } catch (IOException e) {
-            return Optional.of(HookRun.failed("the hook did not run: " + e, List.of()));
+            HookRun failure = HookRun.failed("the hook did not run: " + e, List.of());
+            log(note, failure);
+            return Optional.of(failure);
         }
     }
 
@@ -302,7 +326,7 @@ public final class Hooks implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("the hook for {} runs again when this node starts: {}", note.target(), e.toString());
         }
-        log(note, how.get());
+        recordSuccess(note, how.get());
         tell(turn.now, how.get());
         Job next = turn.next;
         if (next == null) {
@@ -311,6 +335,12 @@ public final class Hooks implements AutoCloseable {
             turn.now = next;
             turn.next = null;
             begin(next.note());
+        }
+    }
+
+    private void recordSuccess(HookNote note, HookRun how) {
+        if (how.worked() && !note.version().isEmpty()) {
+            succeeded.accept(note.path(), note.version());
         }
     }
 

@@ -143,7 +143,10 @@ final class OverlayNode implements Overlay {
                 .ifPresent(path -> disk.offer(() -> directories.sweepAll(path)));
         // Without a state directory there is no hook.
         this.hooks = new Hooks(
-                settings.hook(), settings.stateDirectory().orElse(Path.of("")).resolve("hooks"), settings.name());
+                settings.hook(),
+                settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
+                settings.name(),
+                directories::hookSucceeded);
         this.transfers = new TransferFactory(
                 links,
                 disk,

@@ -216,7 +216,8 @@ final class SentFiles {
                                 p.hooks().worked(),
                                 p.hooks().failed(),
                                 failures),
-                rehearsal);
+                rehearsal,
+                transfer.rollbackVersion().orElse(null));
     }
 
     private SendReport.Rehearsal rehearsal(TransferResult result, SendOptions options) {

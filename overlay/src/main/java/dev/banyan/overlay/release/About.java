@@ -1,18 +1,17 @@
 package dev.banyan.overlay.release;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * What is kept of a version beside its files. When the file was last written says since when the version is no longer the present one, or when it came.
+ * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end with {@code before}.
  *
  * @param format of this file
  * @param version SHA-256 of the table
@@ -20,9 +19,13 @@ import java.nio.file.StandardOpenOption;
  * @param source node that sent it
  * @param contentBytes of all files together
  * @param entries names in it
- * @param keepVersions former versions that stay beside this one while it is present
+ * @param keepVersions previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals
- * @param before version that this one replaced; empty if there was none
+ * @param before table digest of the version that this one replaced; empty if there was none
+ * @param content content ID; empty if unknown
+ * @param beforeContent content ID of the version that this one replaced; empty if unknown
+ * @param sentMillis clock reading of the release; 0 if unknown
+ * @param forAll whether the release was addressed to all members
  */
 record About(
         int format,
@@ -33,34 +36,74 @@ record About(
         int entries,
         int keepVersions,
         boolean withOwners,
-        String before) {
+        String before,
+        String content,
+        String beforeContent,
+        long sentMillis,
+        boolean forAll) {
     static final int FORMAT = 1;
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
+    About {
+        Release.requireDigest(version);
+        Objects.requireNonNull(transfer, "transfer");
+        Objects.requireNonNull(source, "source");
+        Objects.requireNonNull(before, "before");
+        content = Objects.requireNonNullElse(content, "");
+        beforeContent = Objects.requireNonNullElse(beforeContent, "");
+    }
+
+    /** Of a version that has just arrived and has replaced nothing yet. */
+    static About of(TransferHeader header, String content, int entries, boolean withOwners) {
+        Release release = header.release().orElseThrow();
+        return new About(
+                FORMAT,
+                release.version(),
+                header.id().toString(),
+                header.id().source(),
+                header.fileBytes() - release.tableBytes(),
+                entries,
+                release.keepVersions(),
+                withOwners,
+                "",
+                content,
+                "",
+                release.sentAt(),
+                header.isForAll());
+    }
 
     static About read(Path file) throws IOException {
-        About about = MAPPER.readValue(Files.readAllBytes(file), About.class);
-        if (about.format() != FORMAT) {
-            throw new IOException("it has the format " + about.format() + ", this Banyan reads " + FORMAT);
-        }
+        About about = JsonFile.read(file, About.class);
+        JsonFile.requireFormat(about.format(), FORMAT);
         return about;
     }
 
-    /** Replaces the file, and waits until it is on disk. */
-    void write(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                file,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                LinkOption.NOFOLLOW_LINKS)) {
-            ByteBuffer bytes = ByteBuffer.wrap(MAPPER.writeValueAsBytes(this));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
+    VersionId id() {
+        return new VersionId(version, content);
+    }
+
+    Optional<VersionId> replaced() {
+        return before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
+    }
+
+    Version asVersion(int number, long lastUseMillis) {
+        ReleaseStamp released = new ReleaseStamp(sentMillis, transfer);
+        return new Version(number, id(), replaced(), released, forAll, keepVersions, lastUseMillis);
+    }
+
+    About with(String contentId, Optional<VersionId> replaced) {
+        return new About(
+                format,
+                version,
+                transfer,
+                source,
+                contentBytes,
+                entries,
+                keepVersions,
+                withOwners,
+                replaced.map(VersionId::manifest).orElse(""),
+                contentId,
+                replaced.map(VersionId::content).orElse(""),
+                sentMillis,
+                forAll);
     }
 }

@@ -1,16 +1,23 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.store.FileOpener;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells others of a version that it has. The fields are those of {@link About}, in short names since all go into one answer.
+ * What a member reports about one of its versions. The fields are those of {@link About}; answers of older nodes end with {@code sinceMillis}.
  *
- * @param sinceMillis when it came or was replaced, milliseconds since 1970
+ * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
+ * @param content null if the member runs an older Banyan; the same for {@code beforeContent}
  */
 public record HeldVersion(
         String name,
@@ -22,32 +29,62 @@ public record HeldVersion(
         long bytes,
         int names,
         boolean owners,
-        long sinceMillis) {
+        long sinceMillis,
+        @Nullable String content,
+        @Nullable String beforeContent,
+        long sentMillis,
+        boolean forAll) {
     /**
-     * The versions in a receive directory, by name, each in the order in which they came.
+     * The versions in a receive directory, by name, each in the order of arrival.
      *
-     * @param only the name of which they are; empty for all
+     * @param only the name to report; empty for all
      */
     public static List<HeldVersion> in(Path receiveDirectory, Optional<String> only) throws IOException {
         List<HeldVersion> held = new ArrayList<>();
-        for (String name : only.isPresent() ? List.of(only.get()) : Versions.names(receiveDirectory)) {
-            Versions versions = new Versions(receiveDirectory.toAbsolutePath().resolve(name), FileOpener.SYSTEM);
-            int present = versions.present().map(Versions.Version::number).orElse(0);
-            for (Versions.Version version : versions.all()) {
+        for (String name : VersionLayout.names(receiveDirectory)) {
+            if (only.isPresent() && !only.get().equals(name)) {
+                continue;
+            }
+            Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);
+            int current = versions.current().map(StoredVersion::number).orElse(History.NONE);
+            for (StoredVersion version : versions.all()) {
                 About about = version.about();
                 held.add(new HeldVersion(
                         name,
                         about.version(),
-                        version.number() == present,
+                        version.number() == current,
                         about.before(),
                         about.transfer(),
                         about.source(),
                         about.contentBytes(),
                         about.entries() - 1, // The directory itself is one.
                         about.withOwners(),
-                        version.lastUse().toEpochMilli()));
+                        version.lastUse().toEpochMilli(),
+                        about.content(),
+                        about.beforeContent(),
+                        about.sentMillis(),
+                        about.forAll()));
             }
         }
         return held;
+    }
+
+    /** One member's reports about one name as a history, whose versions are in the order of the list. */
+    public static History historyOf(List<HeldVersion> held) {
+        List<Version> versions = new ArrayList<>();
+        int current = History.NONE;
+        for (HeldVersion one : held) {
+            versions.add(one.asVersion(versions.size() + 1));
+            current = one.present ? versions.size() : current;
+        }
+        return new History(versions, current, ReleaseStamp.NONE, History.NONE);
+    }
+
+    private Version asVersion(int number) {
+        Optional<VersionId> replaced = before.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new VersionId(before, Objects.requireNonNullElse(beforeContent, "")));
+        VersionId id = new VersionId(version, Objects.requireNonNullElse(content, ""));
+        return new Version(number, id, replaced, new ReleaseStamp(sentMillis, transfer), forAll, 0, sinceMillis);
     }
 }

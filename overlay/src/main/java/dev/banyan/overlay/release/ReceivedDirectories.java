@@ -4,85 +4,122 @@ import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Directories;
 import dev.banyan.overlay.bulk.store.DirectoryCopy;
 import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Naming;
 import dev.banyan.overlay.bulk.store.SourceContent;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StoreException.Kind;
 import dev.banyan.overlay.bulk.store.StoredName;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
 public final class ReceivedDirectories implements Directories {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
-    /** A former version is removed so much later than it may be. */
-    private static final Duration SLACK = Duration.ofSeconds(5);
-    /** Of the digits of a version, for people. */
-    private static final int SHOWN_DIGITS = 12;
     /** Of a name that is too long, in characters. */
     private static final int SHOWN_NAME = 40;
     /** Longest name that common file systems take. */
     private static final int NAME_BYTES_MAX = 255;
+    /** With the separator as long as the suffix of the hidden versions directory, so every valid name has room for it. */
+    private static final int SUPPLY_DIGITS = 9;
 
+    private final boolean ownersAllowed;
     private final FileOpener opener;
     private final InstantSource clock;
-    private final Executor disk;
-    private final boolean ownersAllowed;
+    private final Pruning pruning;
+    private final Activation.Listener listener;
 
     /**
      * @param ownersAllowed whether the operator lets senders say whom files belong to
      * @param clock wall clock, as that of the file system
-     * @param disk where former versions are removed later; may refuse
+     * @param disk prunes previous versions; may refuse
      */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk) {
+        this(ownersAllowed, opener, clock, new Pruning(clock, disk), activation -> {});
+    }
+
+    private ReceivedDirectories(
+            boolean ownersAllowed,
+            FileOpener opener,
+            InstantSource clock,
+            Pruning pruning,
+            Activation.Listener listener) {
         this.ownersAllowed = ownersAllowed;
         this.opener = opener;
         this.clock = clock;
-        this.disk = disk;
+        this.pruning = pruning;
+        this.listener = listener;
+    }
+
+    /** The same directories for one transfer, whose listener is told before the name changes. */
+    public ReceivedDirectories reportingTo(Activation.Listener other) {
+        return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, other);
+    }
+
+    /** The file name of a {@link Release#supply}. It differs from the directory's, so that it ends no transfer of that name. */
+    public static String supplyName(String name, VersionId version) {
+        return name + "@" + version.text().substring(0, SUPPLY_DIGITS);
+    }
+
+    private Activations activations(Path target, TransferHeader header) throws StoreException {
+        Path directory = target;
+        if (header.release().orElseThrow().isSupply()) {
+            String name = header.fileName();
+            int end = name.length() - SUPPLY_DIGITS - 1;
+            if (end < 1 || name.charAt(end) != '@') {
+                throw new StoreException(Kind.NAME_REFUSED, name + " does not name a version of a directory");
+            }
+            directory = target.resolveSibling(name.substring(0, end));
+        }
+        return new Activations(new Versions(directory, opener), header, listener, opener, clock);
     }
 
     @Override
     public void require(Path target, TransferHeader header) throws StoreException {
         Release release = header.release().orElseThrow();
-        if (release.format() != Release.FORMAT) {
+        if (release.format() != Release.FORMAT && !release.isSupply()) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "cannot receive the directory " + header.fileName() + ": a newer Banyan sends it in the format "
                             + release.format() + "; upgrade Banyan at this node");
         }
         try {
-            requireLength(target, header.fileName());
-            Versions versions = new Versions(target, opener);
+            Activations activations = activations(target, header);
+            Versions versions = activations.versions();
+            requireLength(versions.target());
             versions.requireName();
-            if (release.isReturn()) {
-                known(versions.find(release.version()), header.fileName(), release.version());
+            if (activations.isRepeat(versions.history()) && !release.isReturn() && isDamaged(versions)) {
+                throw activations.repeated();
             }
         } catch (IOException e) {
             throw StoreException.of("look at", target, e);
         }
     }
 
+    private boolean isDamaged(Versions versions) throws IOException {
+        return versions.current()
+                .flatMap(current -> Integrity.damage(current, opener))
+                .isPresent();
+    }
+
     /** The name of the directory with the versions is longer. */
-    private static void requireLength(Path target, String name) throws StoreException {
+    private static void requireLength(Path target) throws StoreException {
+        String name = String.valueOf(target.getFileName());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
-        String versions = String.valueOf(StoredName.versions(target).getFileName());
+        String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
         int most = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > most) {
             throw new StoreException(
@@ -93,63 +130,23 @@ public final class ReceivedDirectories implements Directories {
         }
     }
 
-    private static Versions.Version known(Optional<Versions.Version> found, String name, String version)
-            throws StoreException {
-        return found.orElseThrow(() -> new StoreException(
-                Kind.NAME_REFUSED,
-                "this member does not have version " + version.substring(0, SHOWN_DIGITS) + " of " + name
-                        + "; send the directory again"));
-    }
-
-    /**
-     * Goes back at the node that tells all others to.
-     *
-     * @param version all digits of it
-     * @param sentMillis when that was ordered
-     * @param naming hears of it before
-     * @return why it could not, in sentences for people; nothing if it did, or if it has not received the directory
-     */
-    public static List<String> goBack(
-            Path receiveDirectory, String name, String version, long sentMillis, Naming naming) {
-        Path target = receiveDirectory.toAbsolutePath().normalize().resolve(name);
-        Versions versions = new Versions(target, FileOpener.SYSTEM);
-        try {
-            if (versions.present().isPresent()) {
-                Versions.Version former = known(versions.take(version), name, version);
-                naming.about(target, former.files(), true);
-                versions.goBack(former, sentMillis);
-            }
-            return List.of();
-        } catch (IOException e) {
-            LOG.warn("{} does not go back to version {}: {}", target, version, e.toString());
-            return List.of("this node itself did not go back: " + e.getMessage());
-        }
-    }
-
     @Override
     public Optional<SourceContent> standing(Path target, TransferHeader header) {
         Release release = header.release().orElseThrow();
-        if (release.isReturn()) {
+        if (release.isReturn() || release.isSupply()) {
             return Optional.empty();
         }
-        Versions versions = new Versions(target, opener);
-        long begun = Returns.count();
         try {
-            Optional<Versions.Version> known = versions.take(release.version());
-            if (known.isEmpty() || !isAsItCame(known.get(), release)) {
+            Activations activations = activations(target, header);
+            Versions versions = activations.versions();
+            Optional<StoredVersion> known = versions.take(new VersionId(release.version(), ""));
+            // Files that the application has added are a reason for a fresh copy only if somebody sends it anew.
+            if (known.isEmpty() || !activations.isRepeat(versions.history()) && !isAsItCame(known.get(), release)) {
                 return Optional.empty();
             }
-            String before = versions.presentDigest();
-            About about = about(
-                    header,
-                    known.get().about().entries(),
-                    known.get().about().withOwners(),
-                    before.equals(release.version()) ? known.get().about().before() : before);
-            long contentBytes = header.fileBytes() - release.tableBytes();
-            return Optional.of(TreeContent.of(known.get().files(), tableOf(known.get()), contentBytes, opener, () -> {
-                versions.rewrite(known.get(), about);
-                versions.present(known.get(), begun, release.sentAt());
-                sweep(target);
+            return Optional.of(known.get().open(opener, () -> {
+                activations.releaseAgain(known.get());
+                pruning.schedule(versions);
             }));
         } catch (IOException e) {
             LOG.info("{} cannot be compared with the {} that is sent: {}", target, header.fileName(), e.toString());
@@ -159,17 +156,25 @@ public final class ReceivedDirectories implements Directories {
 
     @Override
     public Optional<SourceContent> former(Path target) throws IOException {
-        Optional<Versions.Version> present = new Versions(target, opener).present();
-        if (present.isEmpty()) {
-            return Optional.empty();
+        Optional<StoredVersion> current = new Versions(target, opener).current();
+        return current.isEmpty() ? Optional.empty() : Optional.of(current.get().open(opener));
+    }
+
+    @Override
+    public StoreException diskFull(Path target, long neededBytes, StoreException failure) {
+        try {
+            return pruning.describeSurplus(new Versions(target, opener))
+                    .map(surplus -> new StoreException(
+                            Kind.DISK_FULL, "disk full: " + neededBytes + " bytes are needed; " + surplus, failure))
+                    .orElse(failure);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return failure;
         }
-        Versions.Version version = present.get();
-        return Optional.of(TreeContent.of(
-                version.files(), tableOf(version), version.about().contentBytes(), opener, () -> {}));
     }
 
     /** Whether nobody has changed names, modes, times or links in it. */
-    private static boolean isAsItCame(Versions.Version version, Release release) throws IOException {
+    private static boolean isAsItCame(StoredVersion version, Release release) throws IOException {
         Path file = Files.createTempFile(version.directory(), "check", "");
         try (FileChannel table = FileChannel.open(
                 file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
@@ -179,86 +184,97 @@ public final class ReceivedDirectories implements Directories {
         }
     }
 
-    private FileChannel tableOf(Versions.Version version) throws IOException {
-        return opener.open(Versions.tableIn(version.directory()), Set.of(StandardOpenOption.READ));
-    }
-
-    private static About about(TransferHeader header, int entries, boolean withOwners, String before) {
-        Release release = header.release().orElseThrow();
-        return new About(
-                About.FORMAT,
-                release.version(),
-                header.id().toString(),
-                header.id().source(),
-                header.fileBytes() - release.tableBytes(),
-                entries,
-                release.keepVersions(),
-                withOwners,
-                before);
-    }
-
     @Override
     public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
             throws IOException {
-        Release release = header.release().orElseThrow();
-        if (release.isReturn()) {
-            Versions versions = new Versions(target, opener);
-            Versions.Version known = known(versions.take(release.version()), header.fileName(), release.version());
-            return new VersionReturn(versions, known, release.sentAt(), () -> sweep(target));
+        Activations activations = activations(target, header);
+        if (header.release().orElseThrow().isReturn()) {
+            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
         }
-        long begun = Returns.count();
-        return new ArrivingTree(
+        return new IdentifiedCopy(
                 header,
-                tree,
-                stream,
-                there,
-                ownersAllowed,
-                (holder, index, withOwners) -> land(target, header, holder, index, withOwners, begun),
-                opener);
+                landing -> new ArrivingTree(header, tree, stream, there, ownersAllowed, landing, opener),
+                (holder, index, withOwners, content) ->
+                        land(activations, holder, index, About.of(header, content, index.entries(), withOwners)));
     }
 
-    private ChunkFile land(
-            Path target, TransferHeader header, Path holder, TreeIndex index, boolean withOwners, long begun)
-            throws IOException {
-        Versions versions = new Versions(target, opener);
-        versions.requireName();
-        Versions.Version version =
-                versions.add(holder, about(header, index.entries(), withOwners, versions.presentDigest()));
-        versions.present(version, begun, header.release().orElseThrow().sentAt());
-        sweep(target);
-        return TreeContent.arrived(
-                version.files(), tableOf(version), index, version.about().contentBytes(), opener);
+    private ChunkFile land(Activations activations, Path holder, TreeIndex index, About about) throws IOException {
+        StoredVersion version = activations.release(holder, about);
+        pruning.schedule(activations.versions());
+        return TreeContent.arrived(version.files(), version.openTable(opener), index, about.contentBytes(), opener);
     }
 
-    /** Removes what an earlier life of this node would have removed by now, and the rest when its time has come. */
+    /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
+    public void rollBack(Path receiveDirectory, TransferHeader rollback) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.rollBack();
+        pruning.schedule(activations.versions());
+    }
+
+    /** Whether this member must download the version of a rollback before it can follow. */
+    public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.versions().requireName();
+        History history = activations.versions().history();
+        boolean isOffered = rollback.release()
+                .flatMap(Release::rollbackTarget)
+                .filter(target -> target.isOfferedTo(member, history.current().isPresent()))
+                .isPresent();
+        return isOffered
+                && history.judge(rollback.stamp()) == History.Verdict.APPLY
+                && activations.findTarget().isEmpty();
+    }
+
+    /** Opens a stored version as a {@link Release#supply}; empty if this member does not have it. The caller closes the content. */
+    public Optional<SentDirectory> supply(Path receiveDirectory, String name, VersionId id) throws IOException {
+        Optional<StoredVersion> found =
+                new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener).take(id);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        About about = found.get().about();
+        TreeContent content = found.get().open(opener);
+        Release release =
+                Release.supply(about.version(), content.tableBytes(), about.keepVersions(), about.withOwners());
+        return Optional.of(new SentDirectory(content, release, List.of()));
+    }
+
+    /** The clock reading of the last release or rollback of a name that took effect here; 0 if there is none. */
+    public long appliedMillis(Path receiveDirectory, String name) throws IOException {
+        Path target = receiveDirectory.resolve(TransferHeader.requireFileName(name));
+        return new Versions(target, opener).history().applied().millis();
+    }
+
+    /**
+     * Protects a version from pruning until the hook succeeds for another one.
+     *
+     * @param version the 64 digits that the hook was given
+     */
+    public void hookSucceeded(Path target, String version) {
+        try {
+            new Versions(target, opener).hookSucceeded(version);
+        } catch (IOException e) {
+            LOG.warn("cannot record that the hook for {} succeeded: {}", target, e.toString());
+        }
+    }
+
+    /** At the start of a node: prunes what is due, and tells apart versions that an older node stored under one ID. */
     public void sweepAll(Path receiveDirectory) {
         try {
-            Versions.names(receiveDirectory).forEach(name -> {
-                Path target = receiveDirectory.toAbsolutePath().resolve(name);
-                sweepNow(target);
-                sweepLater(target);
-            });
+            for (String name : VersionLayout.names(receiveDirectory)) {
+                Versions versions = new Versions(receiveDirectory.resolve(name), opener);
+                pruning.runNowAndLater(versions);
+                List<String> manifests = versions.all().stream()
+                        .map(version -> version.about().version())
+                        .toList();
+                for (String manifest : manifests) {
+                    if (manifests.indexOf(manifest) != manifests.lastIndexOf(manifest)) {
+                        versions.identify(manifest);
+                    }
+                }
+            }
         } catch (IOException e) {
-            LOG.warn("former versions of directories in {} take room still: {}", receiveDirectory, e.toString());
-        }
-    }
-
-    /** Removes what is too old by now, and what is so later. A large version takes long, and a transfer must not wait for that. */
-    private void sweep(Path target) {
-        disk.execute(() -> sweepNow(target));
-        sweepLater(target);
-    }
-
-    private void sweepLater(Path target) {
-        long seconds = Versions.KEEP.plus(SLACK).toSeconds();
-        CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, disk).execute(() -> sweepNow(target));
-    }
-
-    private void sweepNow(Path target) {
-        try {
-            new Versions(target, opener).sweep(clock.instant());
-        } catch (IOException e) {
-            LOG.warn("former versions of {} take room still: {}", target, e.toString());
+            LOG.warn("cannot read the versions in {}: {}", receiveDirectory, e.toString());
         }
     }
 }

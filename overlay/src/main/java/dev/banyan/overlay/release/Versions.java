@@ -6,175 +6,178 @@ import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StoreException.Kind;
 import dev.banyan.overlay.bulk.store.StoredName;
 import dev.banyan.overlay.bulk.store.Trees;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The versions of one received directory, and which of them has its name.
- *
- * <pre>
- * NAME                            link to the present one: .NAME.versions/2/files
- * .NAME.versions/1/files          the directory as it was sent
- * .NAME.versions/1/table          its names, modes, times and links
- * .NAME.versions/1/about          {@link About}
- * .NAME.versions/2/...
- * </pre>
- *
- * A version is complete when it gets its number. Blocking; calls that change something come one at a time in one process.
+ * Stores the {@link History} of one directory name in its {@link VersionLayout}. A version is complete when it gets its number. Blocking; a
+ * caller that changes something after reading the history holds {@link #lock} for both.
  */
 final class Versions {
-    /** So long a former version stays in any case: programs may be reading it. */
-    static final Duration KEEP = Duration.ofMinutes(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
-    private static final Object CHANGES = new Object();
+    /** Shared by all nodes of the JVM, because several may receive into one directory. */
+    private static final List<Object> LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
 
-    private static final String FILES = "files";
     private static final String TABLE = "table";
     private static final String ABOUT = "about";
-    private static final String NEXT = "next";
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
     private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
 
     private final Path target;
-    private final Path directory;
+    private final VersionLayout layout;
     private final FileOpener opener;
-
-    /**
-     * A complete version.
-     *
-     * @param directory that has its files and what is told of them
-     * @param lastUse when it was last the present one, or came
-     */
-    record Version(int number, Path directory, About about, Instant lastUse) {
-        Path files() {
-            return treeIn(directory);
-        }
-    }
 
     /** @param target where the directory appears */
     Versions(Path target, FileOpener opener) {
-        this.target = target;
-        this.directory = StoredName.versions(target);
+        this.target = target.toAbsolutePath().normalize();
+        this.layout = new VersionLayout(this.target);
         this.opener = opener;
     }
 
     static Path treeIn(Path holder) {
-        return holder.resolve(FILES);
+        return holder.resolve(StoredName.FILES);
     }
 
     static Path tableIn(Path holder) {
         return holder.resolve(TABLE);
     }
 
-    /** @throws StoreException if something else has the name, or what is written for it would go elsewhere */
-    void requireName() throws IOException {
-        if (Files.isSymbolicLink(directory)) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "cannot receive the directory " + target + ": its versions belong into " + directory
-                            + ", which is a link; remove the link");
-        }
-        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
-            String what = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
-                    ? "a directory"
-                    : Files.isSymbolicLink(target) ? "a link" : "a file";
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "cannot receive the directory " + target + ": " + what
-                            + " that did not come this way has this name; move it away");
-        }
+    Path target() {
+        return target;
     }
 
-    /** All that are complete, in the order in which they came. */
-    List<Version> all() throws IOException {
-        List<Version> versions = new ArrayList<>();
-        for (Path path : numbered()) {
+    Object lock() {
+        return LOCKS.get(Math.floorMod(target.hashCode(), LOCKS.size()));
+    }
+
+    /** As {@link VersionLayout#requireName}. */
+    void requireName() throws IOException {
+        layout.requireName();
+    }
+
+    /** In the order of arrival. */
+    List<StoredVersion> all() throws IOException {
+        List<StoredVersion> versions = new ArrayList<>();
+        for (Path path : layout.entries(NUMBER)) {
             try {
-                int number = Integer.parseInt(path.getFileName().toString());
                 Path about = path.resolve(ABOUT);
-                versions.add(new Version(
-                        number,
-                        path,
-                        About.read(about),
-                        Files.getLastModifiedTime(about).toInstant()));
+                Instant lastUse = Files.getLastModifiedTime(about).toInstant();
+                versions.add(new StoredVersion(numberOf(path), path, About.read(about), lastUse));
             } catch (IOException e) {
-                LOG.warn("{} is no version of {} that can be used: {}", path, target, e.toString());
+                LOG.warn("{} is not a usable version of {}: {}", path, target, e.toString());
             }
         }
-        versions.sort(Comparator.comparingInt(Version::number));
+        versions.sort(Comparator.comparingInt(StoredVersion::number));
         return versions;
     }
 
-    private List<Path> numbered() throws IOException {
-        return named(NUMBER);
+    private static int numberOf(Path version) {
+        return Integer.parseInt(String.valueOf(version.getFileName()));
     }
 
-    private List<Path> named(Pattern form) throws IOException {
-        List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> paths = Files.newDirectoryStream(
-                directory, path -> form.matcher(path.getFileName().toString()).matches())) {
-            paths.forEach(found::add);
-        } catch (NoSuchFileException e) {
-            return List.of();
-        } catch (DirectoryIteratorException e) {
-            throw e.getCause();
-        }
-        return found;
+    /** The version that the name points to. */
+    Optional<StoredVersion> current() throws IOException {
+        return currentOf(all());
     }
 
-    /** The one that has the name; empty if none has. */
-    Optional<Version> present() throws IOException {
+    private Optional<StoredVersion> currentOf(List<StoredVersion> all) throws IOException {
         if (!StoredName.isReceivedDirectory(target)) {
             return Optional.empty();
         }
-        Path number = Files.readSymbolicLink(target).getName(1);
-        return all().stream()
-                .filter(version -> version.directory().endsWith(number))
+        Path files = target.resolveSibling(Files.readSymbolicLink(target));
+        return all.stream()
+                .filter(version -> files.startsWith(version.directory()))
                 .findFirst();
     }
 
-    /** The digest of the present one, if there is one; empty text otherwise. */
-    String presentDigest() throws IOException {
-        return present().map(version -> version.about().version()).orElse("");
+    History history() throws IOException {
+        List<StoredVersion> all = all();
+        Optional<Version> current = currentOf(all).map(StoredVersion::asVersion);
+        VersionLayout.State state = layout.readState();
+        // The state is written after the link, and not at all by older nodes.
+        ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
+        return new History(
+                all.stream().map(StoredVersion::asVersion).toList(),
+                current.map(Version::number).orElse(History.NONE),
+                Collections.max(List.of(state.applied(), released)),
+                state.lastGood());
     }
 
-    /** The newest with that digest of its table. */
-    Optional<Version> find(String digest) throws IOException {
+    /** @throws StoreException if the version has been pruned */
+    StoredVersion get(int number) throws IOException {
         return all().stream()
-                .filter(version -> version.about().version().equals(digest))
-                .reduce((former, later) -> later);
+                .filter(version -> version.number() == number)
+                .findFirst()
+                .orElseThrow(() -> removed(number));
     }
 
-    /** As {@link #find}, for a use that comes soon: until then it is not removed. */
-    Optional<Version> take(String digest) throws IOException {
-        synchronized (CHANGES) {
-            Optional<Version> found = find(digest);
-            if (found.isPresent()) {
-                touch(found.get());
+    private StoreException removed(int number) {
+        return new StoreException(
+                Kind.IO, "version " + number + " of " + target + " was removed meanwhile; send the directory again");
+    }
+
+    /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
+    Optional<StoredVersion> take(VersionId id) throws IOException {
+        synchronized (lock()) {
+            Optional<Version> found = history().find(id);
+            if (found.isEmpty()) {
+                return Optional.empty();
             }
-            return found;
+            StoredVersion version = get(found.get().number());
+            setLastUse(version, Instant.now());
+            return Optional.of(version);
         }
+    }
+
+    /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
+    void identify(String manifest) throws IOException {
+        for (StoredVersion version : all()) {
+            if (version.about().id().equals(new VersionId(manifest, ""))) {
+                try {
+                    setContentId(version.number(), ContentId.of(version, opener));
+                } catch (StoreException e) {
+                    LOG.info("cannot compute the content ID of {}: {}", version.directory(), e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void setContentId(int number, String content) throws IOException {
+        synchronized (lock()) {
+            StoredVersion version = get(number);
+            rewrite(version, version.about().with(content, version.about().replaced()));
+            setLastUse(version, version.lastUse());
+        }
+    }
+
+    int nextNumber() throws IOException {
+        return layout.entries(NUMBER).stream()
+                        .mapToInt(Versions::numberOf)
+                        .max()
+                        .orElse(0)
+                + 1;
     }
 
     /**
@@ -182,171 +185,98 @@ final class Versions {
      *
      * @param holder of its files and table, in the same file system
      */
-    Version add(Path holder, About about) throws IOException {
-        about.write(holder.resolve(ABOUT));
-        if (holder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(holder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
+    StoredVersion add(Path holder, About about) throws IOException {
+        JsonFile.write(holder.resolve(ABOUT), about);
+        VersionLayout.openToAll(holder);
         DirectorySync.sync(holder, opener);
-        synchronized (CHANGES) {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectory(directory);
-            }
-            int number = numbered().stream()
-                            .mapToInt(
-                                    path -> Integer.parseInt(path.getFileName().toString()))
-                            .max()
-                            .orElse(0)
-                    + 1;
-            while (true) {
-                Path place = directory.resolve(Integer.toString(number));
-                try {
-                    Files.move(holder, place, StandardCopyOption.ATOMIC_MOVE);
-                    DirectorySync.sync(directory, opener);
-                    return new Version(number, place, about, Instant.now());
-                } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
-                    number++; // Another node receives into the same directory.
-                }
+        Path home = layout.createHome();
+        for (int number = nextNumber(); ; number++) {
+            Path place = home.resolve(Integer.toString(number));
+            try {
+                Files.move(holder, place, StandardCopyOption.ATOMIC_MOVE);
+                DirectorySync.sync(home, opener);
+                return new StoredVersion(number, place, about, Instant.now());
+            } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
+                LOG.debug("another node that receives into the same directory has created {}", place);
             }
         }
     }
 
-    /** It came once more. */
-    void rewrite(Version version, About about) throws IOException {
-        requireName();
-        Path written = version.directory().resolve(NEXT);
-        about.write(written);
-        Files.move(
-                written,
-                version.directory().resolve(ABOUT),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+    void rewrite(StoredVersion version, About about) throws IOException {
+        JsonFile.write(version.directory().resolve(ABOUT), about);
     }
 
     /**
-     * Gives it the name, in one step.
+     * Points the name to a version, atomically.
      *
-     * @param begun {@link Returns#count} when it began to come
-     * @param sentMillis when it was sent; 0 if nobody knows
-     * @throws StoreException if this node was told since to go back to a former version, and that order is the later one
+     * @param next the history in which that version is current
      */
-    void present(Version version, long begun, long sentMillis) throws IOException {
-        synchronized (CHANGES) {
-            if (Returns.forbid(target, begun, sentMillis)) {
-                throw new StoreException(
-                        Kind.NAME_REFUSED,
-                        target + " stays as it is: this member was told to go back to a former version while this one"
-                                + " came; send it again if it is wanted");
-            }
-            name(version);
-            Returns.arrived(target, sentMillis);
-        }
-    }
-
-    /**
-     * Gives the name to a former version. What was sent before that order and is on its way to this node does not take it any more.
-     *
-     * @param sentMillis when the order was given; 0 if nobody knows
-     * @throws StoreException if a version that was sent after the order has the name
-     */
-    void goBack(Version version, long sentMillis) throws IOException {
-        synchronized (CHANGES) {
-            if (Returns.areOutdated(target, sentMillis)) {
-                throw new StoreException(
-                        Kind.NAME_REFUSED,
-                        target + " stays as it is: a version arrived here that was sent after the order to go back");
-            }
-            name(version);
-            Returns.add(target, sentMillis);
-        }
-    }
-
-    private void name(Version version) throws IOException {
+    void activate(StoredVersion version, History next) throws IOException {
         requireName();
-        if (!Files.isDirectory(version.files(), LinkOption.NOFOLLOW_LINKS)) {
-            throw new StoreException(
-                    Kind.IO,
-                    "version " + version.number() + " of " + target
-                            + " was removed meanwhile; send the directory again");
+        Path parent = version.directory().getParent();
+        if (parent == null || !Files.isDirectory(version.files(), LinkOption.NOFOLLOW_LINKS)) {
+            throw removed(version.number());
         }
-        Optional<Version> former = present();
-        if (former.isPresent()) {
-            touch(former.get());
+        Optional<StoredVersion> replaced = current();
+        if (replaced.isPresent()) {
+            setLastUse(replaced.get(), Instant.now());
         }
-        Path link = directory.resolve(NEXT);
+        Path link = parent.resolve(VersionLayout.NEXT);
+        Path receiveDirectory = parent.resolve("..").normalize();
         Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, directory.getFileName().resolve(directory.relativize(version.files())));
+        Files.createSymbolicLink(link, receiveDirectory.relativize(version.files()));
         Files.move(link, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Path parent = target.getParent();
-        if (parent != null) {
-            DirectorySync.sync(parent, opener);
+        DirectorySync.sync(receiveDirectory, opener);
+        try {
+            save(next);
+        } catch (IOException e) {
+            // A rollback must work on a full disk, and the name has changed already.
+            LOG.warn("cannot record that {} was switched: {}", target, e.toString());
         }
     }
 
-    private static void touch(Version version) throws IOException {
-        Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(Instant.now()));
+    private void save(History history) throws IOException {
+        layout.writeState(VersionLayout.State.of(history));
+        DirectorySync.sync(layout.createHome(), opener);
     }
 
-    /** The names under which directories were received there, also those whose link somebody has removed. */
-    static List<String> names(Path receiveDirectory) throws IOException {
-        List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> directories = Files.newDirectoryStream(receiveDirectory, StoredName::isVersions)) {
-            directories.forEach(path -> names.add(StoredName.ofVersions(path)));
-        } catch (DirectoryIteratorException e) {
-            throw e.getCause();
+    /** As {@link History#hookSucceeded}. */
+    void hookSucceeded(String id) throws IOException {
+        synchronized (lock()) {
+            History history = history();
+            History next = history.hookSucceeded(id);
+            if (!next.equals(history)) {
+                save(next);
+            }
         }
-        names.sort(null);
-        return names;
     }
 
-    /** Removes former versions that nobody needs any more, and what an interrupted removal has left. */
+    private static void setLastUse(StoredVersion version, Instant time) throws IOException {
+        Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
+    }
+
+    /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
     void sweep(Instant now) throws IOException {
-        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return; // There never was a version.
-        }
         deleteRemoved();
-        synchronized (CHANGES) {
-            Optional<Version> present = present();
-            int keep = present.map(version -> version.about().keepVersions()).orElse(0);
-            List<Version> former = new ArrayList<>(all());
-            present.ifPresent(version -> former.removeIf(other -> other.number() == version.number()));
-            // The last one that was in use is the one to go back to, whenever it came.
-            former.sort(Comparator.comparing(Version::lastUse));
-            for (int at = 0; at < former.size() - keep; at++) {
-                Version version = former.get(at);
-                if (version.lastUse().plus(KEEP).isBefore(now)) {
-                    LOG.info("removes version {} of {}", version.number(), target);
-                    Files.move(
-                            version.directory(),
-                            directory.resolve(version.number() + REMOVED),
-                            StandardCopyOption.ATOMIC_MOVE);
-                }
+        synchronized (lock()) {
+            for (Version version : history().prunable(now.toEpochMilli())) {
+                LOG.info("pruning version {} of {}", version.id().shortText(), target);
+                Path directory = get(version.number()).directory();
+                Files.move(
+                        directory,
+                        directory.resolveSibling(version.number() + REMOVED),
+                        StandardCopyOption.ATOMIC_MOVE);
             }
         }
         deleteRemoved();
-        synchronized (CHANGES) {
-            if (present().isEmpty() && numbered().isEmpty()) {
-                deleteIfOurs();
-            }
+        synchronized (lock()) {
+            layout.deleteEmpty(layout.entries(NUMBER).isEmpty());
         }
     }
 
     private void deleteRemoved() throws IOException {
-        for (Path path : named(REMOVED_NUMBER)) {
+        for (Path path : layout.entries(REMOVED_NUMBER)) {
             Trees.delete(path);
-        }
-    }
-
-    /** Somebody else may have made a directory of this name: whatever is not from here stays. */
-    private void deleteIfOurs() throws IOException {
-        Path link = directory.resolve(NEXT);
-        if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {
-            Files.delete(link);
-        }
-        try {
-            Files.deleteIfExists(directory);
-        } catch (DirectoryNotEmptyException e) {
-            LOG.debug("{} stays: it has something that is no version", directory);
         }
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.store.Directories;
 import dev.banyan.overlay.bulk.store.DiskPool;
 import dev.banyan.overlay.bulk.store.DiskPoolSettings;
 import dev.banyan.overlay.bulk.store.LeftOvers;
@@ -37,7 +36,7 @@ class FileSenderTest {
     void aFileThatIsSentWhileTheGroupEndsIsClosedAndFails() throws Exception {
         DiskPool disk = new DiskPool(new DiskPoolSettings(1, false, 1), "a");
         TransferFactory transfers = new TransferFactory(
-                null, disk, null, null, null, null, LeftOvers.NONE, Directories.NONE, Set.of(), System::nanoTime);
+                null, disk, null, null, null, null, LeftOvers.NONE, null, Set.of(), System::nanoTime);
         GroupHost host = new GroupHost(
                 new NodeId("a", 17, "127.0.0.1:1"),
                 "127.0.0.1:2",
@@ -63,6 +62,7 @@ class FileSenderTest {
                 () -> 1,
                 new MemberLabels(new Tables("g", 1000, (table, value) -> new CompletableFuture<>())),
                 new TransferTraces("a", "g"),
+                null,
                 ended);
 
         Transfer transfer =

@@ -81,7 +81,7 @@ class GroupViewTest {
         view.snapshot(HEADER.id(), verified(300));
         assertThat(view.transferPace()).isEqualTo(new TransferPace.Figures(Duration.ofNanos(7), 400, 30, 2));
 
-        view.stateChanged(HEADER.id(), new MemberState.Verified());
+        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
         assertThat(view.transferPace().idle()).isZero();
 
         view.started(HEADER, false, Optional.empty());
@@ -157,7 +157,7 @@ class GroupViewTest {
         view.onTransferEnd(ends::add);
 
         view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Verified());
+        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
         view.ended(HEADER.id(), "finished");
         assertThat(only())
                 .returns(State.ENDED, TransferStatus::state)
@@ -171,7 +171,7 @@ class GroupViewTest {
                 .returns("cancelled by an operator at a", TransferStatus::detail);
 
         view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Failed("no space"));
+        view.stateChanged(HEADER.id(), new MemberState.Failed("no space"), false);
         view.ended(HEADER.id(), "finished");
         assertThat(only())
                 .returns(Optional.of(Outcome.FAILED), TransferStatus::outcome)
@@ -198,10 +198,12 @@ class GroupViewTest {
     @Test
     void theHookOfThisNodeIsToldThoughTheTransferIsOver() {
         view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)));
+        view.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)), false);
         view.ended(HEADER.id(), "finished");
         view.stateChanged(
-                HEADER.id(), new MemberState.Verified(Optional.of(HookRun.ended(3, List.of("no such service")))));
+                HEADER.id(),
+                new MemberState.Verified(Optional.of(HookRun.ended(3, List.of("no such service")))),
+                false);
 
         assertThat(only().hook())
                 .hasValue(new HookResult(HookResult.State.FAILED, OptionalInt.of(3), List.of("no such service")));

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,10 +31,15 @@ class HooksTest {
 
     private Hooks hooks;
     private int transfers;
+    private final List<String> goodVersions = new CopyOnWriteArrayList<>();
+
+    private void succeeded(Path target, String version) {
+        goodVersions.add(version);
+    }
 
     @BeforeEach
     void noHookYet() {
-        hooks = new Hooks(new HookSettings(List.of(), List.of(), SOON), directory, "n");
+        hooks = new Hooks(new HookSettings(List.of(), List.of(), SOON), directory, "n", this::succeeded);
     }
 
     @AfterEach
@@ -44,7 +50,7 @@ class HooksTest {
     /** Another life of the node, with this shell script as its hook. */
     private void begin(Duration timeout, String script) {
         HookSettings settings = new HookSettings(List.of("/bin/sh", "-c", script), List.of("build"), timeout);
-        hooks = new Hooks(settings, directory.resolve("notes"), "n");
+        hooks = new Hooks(settings, directory.resolve("notes"), "n", this::succeeded);
         hooks.resume();
     }
 
@@ -57,7 +63,7 @@ class HooksTest {
                 new TransferId("build", 7, ++transfers), BUILD, name, 1, FileTraits.UNKNOWN, 1 << 14, 1);
         assertThat(hooks.areStartedBy(header)).isTrue();
         Path fresh = Files.writeString(directory.resolve("fresh"), content);
-        Hooks.Owed owed = hooks.owe(header, target(name), fresh, false);
+        Hooks.Owed owed = hooks.owe(header, target(name), fresh, "", false);
         Files.deleteIfExists(target(name));
         Files.move(fresh, target(name));
         return owed;
@@ -151,7 +157,7 @@ class HooksTest {
     private Hooks.Owed sameAgain(String name) throws IOException {
         TransferHeader header = new TransferHeader(
                 new TransferId("build", 7, ++transfers), BUILD, name, 1, FileTraits.UNKNOWN, 1 << 14, 1);
-        return hooks.owe(header, target(name), target(name), true);
+        return hooks.owe(header, target(name), target(name), "", true);
     }
 
     @Test
@@ -200,10 +206,48 @@ class HooksTest {
     @Test
     void aProgramThatIsGoneIsNamed() throws Exception {
         hooks = new Hooks(
-                new HookSettings(List.of("/no/such/program"), List.of("build"), SOON), directory.resolve("notes"), "n");
+                new HookSettings(List.of("/no/such/program"), List.of("build"), SOON),
+                directory.resolve("notes"),
+                "n",
+                this::succeeded);
         assertThat(result(arrives("file", "x")).output())
                 .singleElement()
                 .asString()
                 .contains("cannot be started", "/no/such/program");
+    }
+
+    private Hooks.Owed versionArrives(String version) throws IOException {
+        TransferHeader header = new TransferHeader(
+                new TransferId("build", 7, ++transfers), BUILD, "app", 1, FileTraits.UNKNOWN, 1 << 14, 1);
+        Path files = Files.createDirectory(target(version));
+        Hooks.Owed owed = hooks.owe(header, target("app"), files, version, false);
+        Files.deleteIfExists(target("app"));
+        Files.createSymbolicLink(target("app"), files);
+        return owed;
+    }
+
+    @Test
+    void aVersionWhoseHookSucceededIsReportedAlsoAfterARestart() throws Exception {
+        begin(SOON, "[ $BANYAN_DIGEST = good ]");
+        result(versionArrives("bad"));
+        result(versionArrives("good"));
+        assertThat(goodVersions).containsExactly("good");
+
+        hooks.close();
+        begin(SOON, "exit 1");
+        hooks.close();
+
+        assertThat(goodVersions).containsExactly("good", "good");
+    }
+
+    @Test
+    void theHookDoesNotRunForAVersionThatIsReportedAfterItsSuccessor() throws Exception {
+        begin(SOON, "true");
+        Hooks.Owed first = versionArrives("first");
+        Hooks.Owed second = versionArrives("second");
+
+        assertThat(result(second).worked()).isTrue();
+        assertThat(result(first).output()).containsExactly("another version arrived before the hook could run");
+        assertThat(goodVersions).containsExactly("second");
     }
 }

@@ -134,7 +134,7 @@ class DirectoryNodesTest {
         Nodes.assertVerified(rollback(party, Optional.empty()), "b", "c");
         assertArrived(versions.get(0), party, "b", "c");
         assertThatThrownBy(() -> rollback(party, Optional.empty()))
-                .hasMessageContaining("no member has a version of app from before the present one");
+                .hasMessageContaining("no member has the version of app that preceded");
 
         GatheredAnswers<List<ReleaseVersion>> held =
                 party.at("a").releases(Optional.of("app")).toCompletableFuture().join();
@@ -201,6 +201,6 @@ class DirectoryNodesTest {
 
         assertThatThrownBy(() -> party.at("a").send(Path.of("/")))
                 .isInstanceOf(OverlayException.class)
-                .hasMessageContaining("send what is in it");
+                .hasMessageContaining("it has no name");
     }
 }

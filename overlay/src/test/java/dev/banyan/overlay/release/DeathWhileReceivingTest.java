@@ -83,7 +83,7 @@ class DeathWhileReceivingTest {
             try (Stream<Path> left = Files.list(in)) {
                 assertThat(left)
                         .as("after step " + step)
-                        .containsExactlyInAnyOrder(in.resolve("app"), in.resolve(".app.versions"));
+                        .containsExactlyInAnyOrder(in.resolve("app"), in.resolve("app.versions"));
             }
         }
         assertThat(deaths).isGreaterThan(20);

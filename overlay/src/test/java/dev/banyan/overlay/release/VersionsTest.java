@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ class VersionsTest {
     }
 
     private List<Integer> numbers() throws IOException {
-        return versions.all().stream().map(Versions.Version::number).toList();
+        return versions.all().stream().map(StoredVersion::number).toList();
     }
 
     @Test
@@ -78,7 +79,7 @@ class VersionsTest {
     void whatAnInterruptedRemovalLeftGoesWithTheNextOne() throws IOException {
         send(1, 0);
         Path left = Files.createDirectories(
-                in.resolve(".app.versions").resolve("9.removed").resolve("files"));
+                in.resolve("app.versions").resolve("9.removed").resolve("files"));
         Files.writeString(left.resolve("file"), "old");
 
         versions.sweep(Instant.now());
@@ -159,81 +160,6 @@ class VersionsTest {
     }
 
     @Test
-    void theVersionThatWasInUseLastStaysWheneverItCame() throws IOException {
-        send(1, 1);
-        send(2, 1);
-        versions.goBack(versions.all().get(0), 0);
-        send(3, 1);
-
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)));
-
-        assertThat(numbers()).containsExactly(1, 3);
-    }
-
-    @Test
-    void whatIsOnItsWayDoesNotUndoAReturn() throws IOException {
-        send(1, 1);
-        String first = versions.presentDigest();
-        send(2, 1);
-        Files.writeString(app.resolve("file"), "version 3");
-        Passage third = Passage.of(app);
-        ReceiveStore store = third.open(in, FileOpener.SYSTEM);
-
-        assertThat(ReceivedDirectories.goBack(in, "app", first, 1000, Naming.UNHEARD))
-                .isEmpty();
-
-        assertThatThrownBy(() -> third.complete(store)).hasMessageContaining("was told to go back");
-        store.discard();
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 1");
-        assertThat(ReceivedDirectories.goBack(in, "app", "0".repeat(64), 2000, Naming.UNHEARD))
-                .singleElement()
-                .asString()
-                .contains("does not have version 000000000000");
-        send(4, 1);
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 4");
-    }
-
-    /** As a member hears of both that was away meanwhile. */
-    @Test
-    void whatWasSentAfterAnOrderToGoBackHasTheNameInTheEndWhicheverComesFirst() throws IOException {
-        send(1, 1);
-        String first = versions.presentDigest();
-        send(2, 1);
-        Files.writeString(app.resolve("file"), "version 3");
-        Passage before = Passage.of(app).sentAt(999);
-        ReceiveStore beforeStore = before.open(in, FileOpener.SYSTEM);
-        Passage after = Passage.of(app).sentAt(1001);
-        ReceiveStore afterStore = after.open(in, FileOpener.SYSTEM);
-
-        assertThat(ReceivedDirectories.goBack(in, "app", first, 1000, Naming.UNHEARD))
-                .isEmpty();
-        assertThatThrownBy(() -> before.complete(beforeStore)).hasMessageContaining("was told to go back");
-        beforeStore.discard();
-        after.complete(afterStore);
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 3");
-
-        assertThat(ReceivedDirectories.goBack(in, "app", first, 1000, Naming.UNHEARD))
-                .singleElement()
-                .asString()
-                .contains("sent after the order to go back");
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 3");
-        assertThat(ReceivedDirectories.goBack(in, "app", first, 1002, Naming.UNHEARD))
-                .isEmpty();
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 1");
-    }
-
-    @Test
-    void aVersionThatIsGoneDoesNotGetTheName() throws IOException {
-        send(1, 0);
-        Versions.Version first = versions.all().get(0);
-        send(2, 0);
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)));
-
-        assertThatThrownBy(() -> versions.goBack(first, 0)).hasMessageContaining("was removed meanwhile");
-        assertThat(in.resolve("app").resolve("file")).hasContent("version 2");
-    }
-
-    @Test
     void aDirectoryOfSomebodyElseWithSuchANameStays() throws IOException {
         Path own = Files.createDirectory(in.resolve(".notes.versions"));
         Files.writeString(own.resolve("mine"), "x");
@@ -248,10 +174,67 @@ class VersionsTest {
     @Test
     void nothingIsWrittenThroughALinkInPlaceOfTheVersions() throws IOException {
         Path elsewhere = Files.createDirectory(temp.resolve("elsewhere"));
+        Files.createSymbolicLink(in.resolve("app.versions"), elsewhere);
         Files.createSymbolicLink(in.resolve(".app.versions"), elsewhere);
 
         assertThatThrownBy(() -> send(1, 0)).hasMessageContaining("is a link; remove the link");
         assertThat(elsewhere).isEmptyDirectory();
+    }
+
+    @Test
+    void theRealPathHasNoHiddenPartAndIsOpenToOtherUsers() throws IOException {
+        send(1, 0);
+
+        assertThat(in.resolve("app").toRealPath()).isEqualTo(in.toRealPath().resolve("app.versions/1/files"));
+        for (String directory : List.of("app.versions", "app.versions/1")) {
+            assertThat(FileFacts.of(in.resolve(directory)).mode()).isEqualTo(0755);
+        }
+    }
+
+    @Test
+    void versionsAreHiddenIfSomethingElseHasTheNameOfTheirDirectory() throws IOException {
+        Path foreign = Files.createDirectories(in.resolve("app.versions/7.removed"));
+        send(1, 0);
+        send(2, 0);
+        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)));
+
+        assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of(".app.versions/2/files"));
+        assertThat(numbers()).containsExactly(2);
+        assertThat(foreign).exists();
+    }
+
+    @Test
+    void aHiddenNameSharesNoVersionsWithItsVisibleNamesake() throws IOException {
+        Passage.of(app, ".app", 0).complete(in);
+        send(1, 0);
+
+        assertThat(HeldVersion.in(in, Optional.empty()))
+                .extracting(HeldVersion::name)
+                .containsExactly(".app", "app");
+    }
+
+    @Test
+    void removingTheLinkRemovesAllVersionsInTheEnd() throws IOException {
+        send(1, 1);
+        Files.delete(in.resolve("app"));
+
+        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)));
+
+        assertThat(in).isEmptyDirectory();
+    }
+
+    @Test
+    void aFullDiskIsExplainedByTheVersionsThatAwaitPruning() throws IOException {
+        StoreException full = new StoreException(StoreException.Kind.DISK_FULL, "disk full");
+        ReceivedDirectories receiver = Passage.receiver(FileOpener.SYSTEM);
+        send(1, 0);
+        assertThat(receiver.diskFull(in.resolve("app"), 50, full)).isSameAs(full);
+        send(2, 0);
+        send(3, 0);
+
+        assertThat(receiver.diskFull(in.resolve("app"), 50, full))
+                .hasMessageContaining("50 bytes are needed; 18 are taken by 2 previous versions, pruned within 11 min")
+                .hasMessageEndingWith(in.resolve("app.versions/1").toString());
     }
 
     @Test

@@ -48,7 +48,15 @@ final class Lifecycle {
             refuse(header.id(), "another member fetches it by now");
             return;
         }
+        Optional<Share> later = transfers.all().stream()
+                .filter(share -> share.header.obsoletes(header))
+                .findFirst();
+        if (later.isPresent()) {
+            refuse(header.id(), supersededBy(later.get().header));
+            return;
+        }
         endSuperseded(header);
+        withdrawFor(header);
         Optional<String> noRoom = transfers.noRoom(header);
         if (noRoom.isPresent()) {
             refuse(header.id(), noRoom.get());
@@ -80,33 +88,42 @@ final class Lifecycle {
             if (share.header.origin().isPresent() != fetched) {
                 continue;
             }
-            if (front > 0 && transfers.count(fetched) > offersMax && isOnlyOnOffer(share)) {
+            if (front > 0 && transfers.count(fetched) > offersMax && share.isOnlyOnOffer()) {
                 withdraw(share, "on offer no longer: more than " + offersMax + " transfers are known, " + bound);
             }
             front--;
         }
     }
 
-    /** What is only still on offer here would reach late members beside another source's newer file of the name, and perhaps after it. */
+    /**
+     * Ends the transfers that another one of the same name makes obsolete: a release or rollback of this node that all its recipients would
+     * reject, and an offer, which could reach late members after the newer file.
+     */
     void withdrawFor(TransferHeader newer) {
         if (newer.origin().isPresent()) {
             return;
         }
         for (Share share : List.copyOf(transfers.all())) {
-            boolean isOfSameName =
-                    share.header.origin().isEmpty() && share.header.fileName().equals(newer.fileName());
-            if (isOfSameName && share.header.takers().overlap(newer.takers()) && isOnlyOnOffer(share)) {
+            TransferHeader header = share.header;
+            boolean competes = header.origin().isEmpty()
+                    && header.fileName().equals(newer.fileName())
+                    && header.takers().overlap(newer.takers())
+                    && !header.stamp().isAfter(newer.stamp());
+            if (competes && share.isOnlyOnOffer()) {
                 withdraw(share, newer.source().name() + " sends a newer " + newer.fileName());
+            } else if (share.isSource && newer.obsoletes(header)) {
+                withdraw(share, supersededBy(newer));
             }
         }
     }
 
-    private static boolean isOnlyOnOffer(Share share) {
-        return share.isSource && share.results.outcome().complete();
+    private static String supersededBy(TransferHeader later) {
+        return "superseded by a later release or rollback (" + later.id() + ")";
     }
 
+    /** A source that only seemed gone may still revive what the root withdraws. */
     private void withdraw(Share share, String reason) {
-        end(new TransferMessage.Ended(share.header.id(), reason, false), null);
+        end(new TransferMessage.Ended(share.header.id(), reason, !share.isSource), null);
     }
 
     /**

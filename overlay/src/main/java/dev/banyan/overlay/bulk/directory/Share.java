@@ -80,6 +80,8 @@ final class Share {
     private long endNanos = TreeProtocol.NEVER;
     /** From then on nobody waits for an answer of the source, as far as this node knows. */
     private long sourceGoneNanos = TreeProtocol.NEVER;
+    /** Since when this node has had nothing more to receive, and only offers or passes on the transfer. */
+    private long idleNanos = TreeProtocol.NEVER;
 
     /** A neighbour that takes part in the transfer. */
     private static final class Partner {
@@ -286,7 +288,7 @@ final class Share {
 
     /** When there is something to do for it, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
-        long next = Math.min(Math.min(endNanos, againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
+        long next = Math.min(Math.min(deadlineNanos(), againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
         next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
         for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
             if (dials(redial.getKey())) {
@@ -336,6 +338,7 @@ final class Share {
     /** At the source: once it is known what became of all members, the file stays on offer to late ones for a while. */
     void endWhenKept(long nowNanos) {
         if (!isSource) {
+            idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
             return;
         }
         if (!results.isComplete()) {
@@ -379,9 +382,23 @@ final class Share {
         sourceGoneNanos = nowNanos;
     }
 
+    /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
+    private long deadlineNanos() {
+        boolean isOffered =
+                !isSource && idleNanos != TreeProtocol.NEVER && header.origin().isEmpty();
+        return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
+    }
+
+    /** Whether this node decides when the transfer ends, as its source or as the root after the source has gone, and only offers it. */
+    boolean isOnlyOnOffer() {
+        return isSource
+                ? results.isComplete()
+                : endNanos != TreeProtocol.NEVER && header.origin().isEmpty() && !results.isUnderWay();
+    }
+
     /** The last word of it, if its time is over. */
     Optional<TransferMessage.Ended> overdue(long nowNanos) {
-        if (nowNanos < endNanos) {
+        if (nowNanos < deadlineNanos()) {
             return Optional.empty();
         }
         String reason = isSource

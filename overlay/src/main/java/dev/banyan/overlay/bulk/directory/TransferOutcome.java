@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.directory;
 
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
@@ -43,26 +44,43 @@ public record TransferOutcome(
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
 
+    /** The state of every member that has one; without the bytes that a rehearsal found lacking. */
+    public List<ResultEntry> entries() {
+        List<ResultEntry> entries = new ArrayList<>(unverified);
+        for (NodeId node : verified) {
+            entries.add(
+                    new ResultEntry(node, 0, new MemberState.Verified(Optional.ofNullable(hooks.get(node.name())))));
+        }
+        return entries;
+    }
+
     /**
-     * The same with the source among the members, which does what they are told to do, and runs its hook.
+     * The same transfer with other members, among which the source may be.
      *
-     * @param run how that stands
+     * @param sourceDone false while the source still has to do what it has told the members to do
      */
-    public TransferOutcome withSource(NodeId source, HookRun run) {
-        List<NodeId> all = new ArrayList<>(verified);
-        all.add(source);
-        SortedMap<String, HookRun> allHooks = new TreeMap<>(hooks);
-        allHooks.put(source.name(), run);
+    public TransferOutcome with(List<ResultEntry> entries, boolean sourceDone) {
+        List<NodeId> succeeded = new ArrayList<>();
+        List<ResultEntry> others = new ArrayList<>();
+        SortedMap<String, HookRun> runs = new TreeMap<>();
+        for (ResultEntry entry : entries) {
+            if (entry.state() instanceof MemberState.Verified state) {
+                succeeded.add(entry.node());
+                state.hook().ifPresent(run -> runs.put(entry.node().name(), run));
+            } else {
+                others.add(entry);
+            }
+        }
         return new TransferOutcome(
                 id,
-                membersCount + 1,
-                verifiedCount + 1,
-                complete && run.over(),
-                all,
-                unverified,
-                absent,
+                entries.size(),
+                succeeded.size(),
+                complete && sourceDone,
+                succeeded,
+                others,
+                absent.stream().filter(name -> !name.equals(id.source())).toList(),
                 sourceFailure,
-                allHooks,
+                runs,
                 lackingBytes);
     }
 

@@ -12,34 +12,49 @@ import java.util.List;
 
 /** The name that a received file has on disk. */
 public final class StoredName {
+    /** The subdirectory of a version that holds its files. */
+    public static final String FILES = "files";
+
     private static final String VERSIONS = ".versions";
 
     private StoredName() {}
 
-    /** Where the versions of a directory lie; what has its name is a link to one of them. */
+    /**
+     * Where the versions of a directory are stored; the target is a link to one of them. The name has no leading dot unless the target's has,
+     * because web frameworks refuse to serve files below a hidden directory.
+     */
     public static Path versions(Path target) {
+        String name = String.valueOf(target.getFileName());
+        return name.startsWith(".") ? hiddenVersions(target) : target.resolveSibling(name + VERSIONS);
+    }
+
+    /** Where older nodes stored the versions, and where they go if something else has the name of {@link #versions}. */
+    public static Path hiddenVersions(Path target) {
         return target.resolveSibling("." + target.getFileName() + VERSIONS);
     }
 
-    /** Whether versions of a directory lie there. */
+    /** Whether this is a directory with the name of {@link #versions} or {@link #hiddenVersions}. */
     public static boolean isVersions(Path path) {
         String name = String.valueOf(path.getFileName());
-        return name.length() > 1 + VERSIONS.length()
-                && name.startsWith(".")
+        return name.length() > VERSIONS.length() + (name.startsWith(".") ? 1 : 0)
                 && name.endsWith(VERSIONS)
                 && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** The name of the directory whose versions lie there. */
+    /** The name of the directory whose versions are stored there. */
     public static String ofVersions(Path versions) {
         String name = String.valueOf(versions.getFileName());
-        return name.substring(1, name.length() - VERSIONS.length());
+        return name.substring(name.startsWith(".") ? 1 : 0, name.length() - VERSIONS.length());
     }
 
     /** Whether this is the link to a version of a received directory. */
     public static boolean isReceivedDirectory(Path target) throws IOException {
-        return Files.isSymbolicLink(target)
-                && Files.readSymbolicLink(target).startsWith(versions(target).getFileName());
+        if (!Files.isSymbolicLink(target)) {
+            return false;
+        }
+        Path link = Files.readSymbolicLink(target);
+        return link.startsWith(hiddenVersions(target).getFileName())
+                || link.startsWith(versions(target).getFileName()) && link.getNameCount() == 3 && link.endsWith(FILES);
     }
 
     /** The one that its source gives it; of fetched content one that follows from the key, so that it is found again. */

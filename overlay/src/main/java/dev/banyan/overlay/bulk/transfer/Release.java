@@ -8,15 +8,21 @@ import java.util.regex.Pattern;
  * Also marks a rehearsal, in which nothing is sent, and members only say what they lack: older nodes take that for a format that they do not know.
  *
  * @param format of the table; a member that does not know it does not take the directory
- * @param version names this state of the directory: the SHA-256 of the table, in 64 hexadecimal digits
+ * @param version the SHA-256 of the table, in 64 hexadecimal digits; does not cover the contents
  * @param tableBytes length of the table; 0 if nothing is sent and members are to go back to a version that they have
  * @param keepVersions former versions that stay; 0..{@value #KEEP_VERSIONS_MAX}
  * @param withOwners whether files are to have the owners and special bits of the originals
- * @param sentMillis tells which of two is later, whoever sent them: about the milliseconds since 1970. Nodes that do not know the field leave it
- *     out
+ * @param sentMillis the clock reading of the {@link ReleaseStamp}. Nodes that do not know the field leave it out
+ * @param rollbackTarget details of a rollback; as for {@code sentMillis}
  */
 public record Release(
-        int format, String version, long tableBytes, int keepVersions, boolean withOwners, Optional<Long> sentMillis) {
+        int format,
+        String version,
+        long tableBytes,
+        int keepVersions,
+        boolean withOwners,
+        Optional<Long> sentMillis,
+        Optional<RollbackTarget> rollbackTarget) {
     /** The format that this version of Banyan writes, and the newest that it reads. */
     public static final int FORMAT = 1;
 
@@ -29,15 +35,15 @@ public record Release(
     /** The format of a rehearsal is higher by so much. */
     private static final int REHEARSAL = 1000;
 
+    /** The format of a supply is higher by so much, so that older nodes refuse it instead of activating it. */
+    private static final int SUPPLY = 500;
+
     private static final String NO_VERSION = "0".repeat(64);
 
     private static final Pattern VERSION = Pattern.compile("[0-9a-f]{64}");
 
     public Release {
-        if (!VERSION.matcher(version).matches()) {
-            throw new IllegalArgumentException(
-                    "the version of a directory has 64 hexadecimal digits, was " + Texts.quoted(version));
-        }
+        requireDigest(version);
         if (tableBytes < 0 || tableBytes > TABLE_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "the table of a directory has 0.." + TABLE_BYTES_MAX + " bytes, was " + tableBytes);
@@ -48,9 +54,27 @@ public record Release(
         }
     }
 
+    /** @throws IllegalArgumentException unless the text is a SHA-256 digest in lower-case hexadecimal digits */
+    public static void requireDigest(String digest) {
+        if (!VERSION.matcher(digest).matches()) {
+            throw new IllegalArgumentException(
+                    "the version of a directory has 64 hexadecimal digits, was " + Texts.quoted(digest));
+        }
+    }
+
+    /** Tells members to roll back to the version with that table. */
+    public static Release rollback(String version, RollbackTarget target, long sentMillis) {
+        return new Release(FORMAT, version, 0, 0, false, Optional.of(sentMillis), Optional.of(target));
+    }
+
+    /** Delivers a version to a member that needs it for a rollback; the member stores it without activating it. */
+    public static Release supply(String version, long tableBytes, int keepVersions, boolean withOwners) {
+        return new Release(FORMAT + SUPPLY, version, tableBytes, keepVersions, withOwners);
+    }
+
     /** One that is not sent yet. */
     public Release(int format, String version, long tableBytes, int keepVersions, boolean withOwners) {
-        this(format, version, tableBytes, keepVersions, withOwners, Optional.empty());
+        this(format, version, tableBytes, keepVersions, withOwners, Optional.empty(), Optional.empty());
     }
 
     /** The same, sent at that time; 0 if nobody knows. */
@@ -61,7 +85,8 @@ public record Release(
                 tableBytes,
                 keepVersions,
                 withOwners,
-                millis == 0 ? Optional.empty() : Optional.of(millis));
+                millis == 0 ? Optional.empty() : Optional.of(millis),
+                rollbackTarget);
     }
 
     /** When it was sent; 0 if nobody knows. */
@@ -78,7 +103,18 @@ public record Release(
                 what.tableBytes,
                 what.keepVersions,
                 what.withOwners,
-                what.sentMillis);
+                what.sentMillis,
+                Optional.empty());
+    }
+
+    /** The same without the fields that older relays drop. */
+    Release essentials() {
+        return new Release(format, version, tableBytes, keepVersions, withOwners);
+    }
+
+    /** Whether this is a {@link #supply}. */
+    public boolean isSupply() {
+        return format == FORMAT + SUPPLY;
     }
 
     /** Whether this marks a rehearsal. */
@@ -90,8 +126,14 @@ public record Release(
     public Optional<Release> rehearsed() {
         return tableBytes == 0
                 ? Optional.empty()
-                : Optional.of(
-                        new Release(format - REHEARSAL, version, tableBytes, keepVersions, withOwners, sentMillis));
+                : Optional.of(new Release(
+                        format - REHEARSAL,
+                        version,
+                        tableBytes,
+                        keepVersions,
+                        withOwners,
+                        sentMillis,
+                        Optional.empty()));
     }
 
     /** Whether nothing is sent: members go back to a version that they have. */

@@ -259,13 +259,13 @@ public record TransferHeader(
                 id, source, name, fileBytes, traits, chunkBytes, stripes, chosen, origin, directory, streamMost);
     }
 
-    /** Whether both say the same of the transfer. Older nodes on the way leave out when it was sent. */
+    /** Whether both say the same of the transfer. Older relays drop the newer fields of a release. */
     public boolean agreesWith(TransferHeader other) {
-        return withoutTime().equals(other.withoutTime());
+        return essentials().equals(other.essentials());
     }
 
-    private TransferHeader withoutTime() {
-        return withRelease(release.map(directory -> directory.sentAt(0)));
+    private TransferHeader essentials() {
+        return withRelease(release.map(Release::essentials));
     }
 
     /** The same header with another word on the directory. */
@@ -295,6 +295,20 @@ public record TransferHeader(
             return newer > 0 || newer == 0 && id.compareTo(other.id) > 0;
         }
         return id.compareTo(other.id) > 0 && takers().overlap(other.takers());
+    }
+
+    /** Orders this release or rollback; a file has no clock reading. */
+    public ReleaseStamp stamp() {
+        return new ReleaseStamp(release.map(Release::sentAt).orElse(0L), id.toString());
+    }
+
+    /** Whether both are releases or rollbacks of one name, by any senders, and this is the later one and addresses all recipients of the other. */
+    public boolean obsoletes(TransferHeader other) {
+        return fileName.equals(other.fileName)
+                && stamp().isAfter(other.stamp())
+                && (takers().areAll()
+                        || !other.takers().areAll()
+                                && other.takers().names().stream().allMatch(takers()::include));
     }
 
     /** The members that are to get the file. */

@@ -1,0 +1,32 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.Comparator;
+
+/**
+ * The position of a release or rollback in the total order of all that concern one directory name.
+ *
+ * @param millis reading of the sender's hybrid logical clock, close to milliseconds since 1970; 0 if unknown
+ * @param transfer text form of the {@link TransferId}; breaks ties
+ */
+public record ReleaseStamp(long millis, String transfer) implements Comparable<ReleaseStamp> {
+    /** Precedes all others. */
+    public static final ReleaseStamp NONE = new ReleaseStamp(0, "");
+
+    private static final Comparator<ReleaseStamp> ORDER =
+            Comparator.comparingLong(ReleaseStamp::millis).thenComparing(ReleaseStamp::transfer);
+
+    /** Whether both clock readings are known and this stamp is the later one. */
+    public boolean isAfter(ReleaseStamp other) {
+        return other.millis != 0 && compareTo(other) > 0;
+    }
+
+    /** Name of the node that sent the transfer. */
+    public String sender() {
+        return transfer.substring(0, Math.max(0, transfer.indexOf('/')));
+    }
+
+    @Override
+    public int compareTo(ReleaseStamp other) {
+        return ORDER.compare(this, other);
+    }
+}

@@ -1,0 +1,167 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.store.FileOpener;
+import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.store.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.Activation.Change;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.History.Verdict;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Applies one release or rollback to the versions of its name, as {@link History} decides. Blocking; any thread. */
+record Activations(
+        Versions versions,
+        TransferHeader header,
+        Activation.Listener listener,
+        FileOpener opener,
+        InstantSource clock) {
+    /** The version that a rollback names. */
+    static VersionId targetOf(TransferHeader rollback) {
+        Release release = rollback.release().orElseThrow();
+        return new VersionId(
+                release.version(),
+                release.rollbackTarget().map(RollbackTarget::content).orElse(""));
+    }
+
+    /**
+     * Checks the order of the transfer.
+     *
+     * @return whether it took effect earlier
+     * @throws StoreException if a later release or rollback has taken effect
+     */
+    boolean isRepeat(History history) throws StoreException {
+        Verdict verdict = history.judge(header.stamp());
+        if (verdict == Verdict.SUPERSEDED) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "superseded by a later release or rollback ("
+                            + history.applied().transfer() + "); repeat the command if this version is wanted");
+        }
+        return verdict == Verdict.REPEAT;
+    }
+
+    /** Reports a release that took effect earlier, and returns the exception that stops a second copy from being stored. */
+    StoreException repeated() throws IOException {
+        reportRepeat();
+        return new StoreException(
+                Kind.NAME_REFUSED, versions.target() + " was received earlier and has been modified since");
+    }
+
+    private void reportRepeat() throws IOException {
+        StoredVersion current = versions.get(versions.history().currentNumber());
+        report(current.files(), current.about().id(), Change.REPEAT, List.of(), Optional.empty());
+    }
+
+    private void report(Path files, VersionId id, Change change, List<String> senders, Optional<String> damage)
+            throws StoreException {
+        listener.activating(new Activation(versions.target(), files, id.text(), change, senders, damage));
+    }
+
+    /** Stores a copy that has just arrived and makes it current; a supply is only stored. */
+    StoredVersion release(Path holder, About about) throws IOException {
+        versions.identify(about.version());
+        synchronized (versions.lock()) {
+            versions.requireName();
+            if (header.release().orElseThrow().isSupply()) {
+                return versions.add(holder, about);
+            }
+            History history = versions.history();
+            if (isRepeat(history)) {
+                throw repeated();
+            }
+            History next = history.release(about.asVersion(versions.nextNumber(), clock.millis()));
+            report(Versions.treeIn(holder), about.id(), Change.SWITCH, List.of(), Optional.empty());
+            StoredVersion version = versions.add(holder, recorded(about, next));
+            versions.activate(version, next);
+            return version;
+        }
+    }
+
+    /** Makes a stored copy current that has proved identical to what was sent. */
+    void releaseAgain(StoredVersion stored) throws IOException {
+        if (isRepeat(versions.history())) {
+            reportRepeat();
+            return;
+        }
+        About about = About.of(
+                header,
+                ContentId.of(stored, opener),
+                stored.about().entries(),
+                stored.about().withOwners());
+        synchronized (versions.lock()) {
+            History history = versions.history();
+            if (isRepeat(history)) {
+                reportRepeat();
+                return;
+            }
+            History next = history.release(about.asVersion(stored.number(), clock.millis()));
+            report(stored.files(), about.id(), changeTo(stored, history), List.of(), Optional.empty());
+            versions.rewrite(stored, recorded(about, next));
+            versions.activate(stored, next);
+        }
+    }
+
+    private static About recorded(About about, History next) {
+        return about.with(about.content(), next.current().flatMap(Version::replaced));
+    }
+
+    private static Change changeTo(StoredVersion version, History history) {
+        return version.number() == history.currentNumber() ? Change.NONE : Change.SWITCH;
+    }
+
+    /** The stored copy of a rollback's version; empty if there is none. */
+    Optional<StoredVersion> findTarget() throws IOException {
+        VersionId id = targetOf(header);
+        long alike = versions.history().versions().stream()
+                .filter(version -> version.id().manifest().equals(id.manifest()))
+                .count();
+        if (id.isExact() || alike > 1) {
+            versions.identify(id.manifest());
+        }
+        if (versions.history().isAmbiguous(id)) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "several versions differ only in their contents, which an older sender or relay cannot tell apart;"
+                            + " upgrade all nodes, or send the directory again");
+        }
+        return versions.take(id);
+    }
+
+    /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because it is the best there is. */
+    void rollBack() throws IOException {
+        versions.requireName();
+        isRepeat(versions.history());
+        StoredVersion target = findTarget()
+                .orElseThrow(() -> new StoreException(
+                        Kind.NAME_REFUSED,
+                        "this member does not have version " + targetOf(header).shortText() + " of " + header.fileName()
+                                + "; send the directory again"));
+        Optional<String> damage = Integrity.damage(target, opener);
+        synchronized (versions.lock()) {
+            History history = versions.history();
+            boolean isRepeat = isRepeat(history);
+            List<String> senders = Stream.concat(history.current().stream(), Stream.of(target.asVersion()))
+                    .map(version -> version.released().sender())
+                    .toList();
+            report(
+                    target.files(),
+                    target.about().id(),
+                    isRepeat ? Change.REPEAT : changeTo(target, history),
+                    senders,
+                    damage);
+            if (!isRepeat) {
+                versions.activate(target, history.rollBack(target.asVersion(), header.stamp(), clock.millis()));
+            }
+        }
+    }
+}

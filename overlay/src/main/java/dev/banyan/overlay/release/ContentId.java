@@ -1,0 +1,64 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.store.FileOpener;
+import dev.banyan.overlay.bulk.store.Positional;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+
+/**
+ * Computes the content ID of a version: the SHA-256 of its stream, which is the table followed by the contents of all files. Receivers
+ * compute it, so it depends neither on the chunk size nor on what senders and relays support. Blocking; not thread-safe.
+ */
+final class ContentId {
+    private static final int BUFFER_BYTES = 256 * 1024;
+
+    private final MessageDigest digest = Digests.sha256();
+
+    /** @throws dev.banyan.overlay.bulk.store.StoreException if a file's size or time differs from the table */
+    static String of(StoredVersion version, FileOpener opener) throws IOException {
+        TreeContent content = version.open(opener);
+        try {
+            ContentId id = new ContentId();
+            id.add(content::read, 0, content.sizeBytes());
+            return id.finish();
+        } finally {
+            content.close();
+        }
+    }
+
+    /** Appends the readable bytes; the indices of the buffer do not change. */
+    void add(ByteBuf bytes) {
+        for (ByteBuffer part : bytes.nioBuffers()) {
+            digest.update(part);
+        }
+    }
+
+    /** Appends the first {@code bytes} of a file. */
+    void add(FileChannel file, long bytes) throws IOException {
+        add((position, length, into) -> Positional.read(file, position, length, into), 0, bytes);
+    }
+
+    /** Appends a range, whose end is exclusive. */
+    void add(TableReader.Bytes source, long from, long to) throws IOException {
+        ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer((int) Math.min(BUFFER_BYTES, to - from));
+        try {
+            for (long at = from; at < to; at += BUFFER_BYTES) {
+                source.read(at, (int) Math.min(BUFFER_BYTES, to - at), buffer.clear());
+                add(buffer);
+            }
+        } finally {
+            buffer.release();
+        }
+    }
+
+    /** The ID in 64 hexadecimal digits. Call once. */
+    String finish() {
+        return HexFormat.of().formatHex(digest.digest());
+    }
+}

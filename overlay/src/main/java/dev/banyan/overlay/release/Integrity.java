@@ -1,0 +1,110 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.store.FileOpener;
+import dev.banyan.overlay.bulk.store.Positional;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that everything that was sent is still in a stored version, with the same type, contents and link target. Applications and hooks
+ * routinely add files and adjust times, owners and modes, so these changes are ignored unless a program lost its execute permission. Blocking.
+ */
+final class Integrity {
+    private static final int OWNER_EXECUTES = 0100;
+    /** Coarsest resolution of modification times in common file systems. */
+    private static final Duration CLOCK_TICK = Duration.ofSeconds(1);
+
+    private final StoredVersion version;
+    private final FileOpener opener;
+    private final ContentId id = new ContentId();
+    /** False if only metadata can be compared: the version has no content ID, or its modes forbid this node to read it. */
+    private boolean hashes;
+    /** The first file with a new modification time; the likely cause of a different digest. */
+    private Optional<String> touched = Optional.empty();
+
+    private Integrity(StoredVersion version, FileOpener opener) {
+        this.version = version;
+        this.opener = opener;
+        this.hashes = version.about().id().isExact();
+    }
+
+    /** Describes the first modification found; empty if the version is intact. Reads all its files. */
+    static Optional<String> damage(StoredVersion version, FileOpener opener) {
+        try (FileChannel table = version.openTable(opener)) {
+            return new Integrity(version, opener).check(table);
+        } catch (IOException e) {
+            return Optional.of("it cannot be read: " + e.getMessage());
+        }
+    }
+
+    private Optional<String> check(FileChannel table) throws IOException {
+        id.add(table, table.size());
+        TableReader entries = TreeIndex.of(
+                        (position, length, into) -> Positional.read(table, position, length, into),
+                        table.size(),
+                        version.about().contentBytes())
+                .read();
+        while (entries.hasNext()) {
+            TreeEntry entry = entries.next();
+            try {
+                if (!isIntact(entry)) {
+                    return Optional.of(entry.text() + " was changed");
+                }
+            } catch (NoSuchFileException e) {
+                return Optional.of(entry.text() + " is missing");
+            } catch (AccessDeniedException e) {
+                hashes = false;
+            }
+        }
+        Optional<String> suspect = touched.map(file -> file + " was changed");
+        if (!hashes) {
+            return suspect;
+        }
+        return id.finish().equals(version.about().content())
+                ? Optional.empty()
+                : suspect.or(() -> Optional.of("the contents differ from the version ID"));
+    }
+
+    private boolean isIntact(TreeEntry entry) throws IOException {
+        Path path = pathOf(entry.path());
+        FileFacts facts = FileFacts.of(path);
+        return switch (entry.kind()) {
+            case DIRECTORY -> facts.type() == FileFacts.Type.DIRECTORY;
+            case SYMBOLIC_LINK ->
+                facts.type() == FileFacts.Type.LINK
+                        && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
+            case HARD_LINK -> facts.type() == FileFacts.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
+            case FILE -> facts.type() == FileFacts.Type.FILE && addFile(entry, path, facts);
+        };
+    }
+
+    private boolean addFile(TreeEntry entry, Path path, FileFacts facts) throws IOException {
+        boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~facts.mode() & OWNER_EXECUTES) != 0;
+        if (facts.sizeBytes() != entry.sizeBytes() || lostExecute) {
+            return false;
+        }
+        Duration earlier = Duration.between(facts.modified(), entry.modified());
+        if (touched.isEmpty() && (earlier.isNegative() || earlier.compareTo(CLOCK_TICK) >= 0)) {
+            touched = Optional.of(entry.text());
+        }
+        if (hashes && entry.sizeBytes() > 0) {
+            try (FileChannel file = opener.open(path, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
+                id.add(file, entry.sizeBytes());
+            }
+        }
+        return true;
+    }
+
+    private Path pathOf(String raw) {
+        return version.files().resolve(RawNames.toPath(raw));
+    }
+}

@@ -1,0 +1,173 @@
+package dev.banyan.overlay.release.core;
+
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The version that a rollback goes to, and how the members' results are to be read.
+ *
+ * @param offer what the members are told besides the manifest digest
+ * @param unaffected selected members that do not have the directory; their failures do not count
+ * @param unchanged selected members on which the version is already current
+ * @param older selected members that neither verify their copy nor report a skipped hook
+ * @param mistaken selected members that may take another version with the same manifest for this one; their success does not count
+ */
+public record RollbackPlan(
+        VersionId version,
+        RollbackTarget offer,
+        List<String> unaffected,
+        List<String> unchanged,
+        List<String> older,
+        List<String> mistaken) {
+    /**
+     * Plans a rollback.
+     *
+     * @param name of the directory, for messages
+     * @param selection names of the members that are to roll back; empty for all
+     * @param digits leading digits of a version ID; empty to undo the latest release that a selected member runs
+     */
+    public static RollbackPlan of(String name, Survey survey, List<String> selection, Optional<String> digits)
+            throws RollbackRefusedException {
+        if (survey.versions().findAny().isEmpty()) {
+            throw new RollbackRefusedException(
+                    "no member has received a directory " + name + "; 'banyan releases' lists the directories");
+        }
+        List<String> selected = those(survey.members(), member -> selection.isEmpty() || selection.contains(member));
+        List<String> running =
+                those(selected, member -> survey.of(member).current().isPresent());
+        VersionId version = digits.isPresent()
+                ? named(name, survey, digits.get())
+                : predecessor(name, survey, running.stream().map(survey::of).toList());
+        return new RollbackPlan(
+                version,
+                offer(survey, version, !selection.isEmpty()),
+                running.isEmpty()
+                        ? List.of()
+                        : those(selected, member -> survey.of(member).current().isEmpty()),
+                those(running, member -> currentOf(survey.of(member)).id().equals(version)),
+                those(running, survey::isOlder),
+                those(running, member -> mayMistake(survey, member, version)));
+    }
+
+    /** The result of a member as it counts for this rollback; empty if it does not count. */
+    public Optional<MemberState> count(String member, MemberState reported) {
+        if (!(reported instanceof MemberState.Verified)) {
+            return unaffected.contains(member) ? Optional.empty() : Optional.of(reported);
+        }
+        return Optional.of(
+                mistaken.contains(member)
+                        ? new MemberState.Failed(
+                                "not verified: an older Banyan cannot tell apart versions that differ only in their contents; send the directory again")
+                        : reported);
+    }
+
+    private static List<String> those(List<String> members, Predicate<String> test) {
+        return members.stream().filter(test).toList();
+    }
+
+    private static Version currentOf(History history) {
+        return history.current().orElseThrow();
+    }
+
+    private static VersionId named(String name, Survey survey, String digits) throws RollbackRefusedException {
+        String prefix = digits.toLowerCase(Locale.ROOT);
+        List<VersionId> found = survey.versions()
+                .map(Version::id)
+                .filter(id -> id.startsWith(prefix))
+                .distinct()
+                .toList();
+        List<VersionId> distinct = found.stream()
+                .filter(id -> id.isExact() || found.stream().noneMatch(other -> other.isExact() && other.matches(id)))
+                .toList();
+        if (prefix.isEmpty() || distinct.size() != 1) {
+            throw new RollbackRefusedException(distinct.size() + " versions of " + name + " begin with '" + digits
+                    + "', not one; 'banyan releases " + name + "' lists them");
+        }
+        return distinct.get(0);
+    }
+
+    /** The version that the latest release replaced on most of the members that run it; of equally common ones the oldest. */
+    private static VersionId predecessor(String name, Survey survey, List<History> running)
+            throws RollbackRefusedException {
+        if (running.isEmpty()) {
+            throw new RollbackRefusedException("none of the selected members has the directory " + name
+                    + "; 'banyan releases " + name + "' lists the members that do not");
+        }
+        VersionId latest = latest(survey, running);
+        List<VersionId> replaced = running.stream()
+                .filter(history -> currentOf(history).id().equals(latest))
+                .flatMap(history -> history.predecessor().stream())
+                .toList();
+        return replaced.stream()
+                .distinct()
+                .max(Comparator.comparingInt((VersionId id) -> Collections.frequency(replaced, id))
+                        .thenComparing(id -> lastRelease(survey, id), Comparator.reverseOrder()))
+                .filter(id -> survey.versions().anyMatch(version -> version.id().matches(id)))
+                .orElseThrow(() -> new RollbackRefusedException("no member has the version of " + name
+                        + " that preceded " + latest.shortText() + "; 'banyan releases " + name
+                        + "' lists the versions, and --version-id selects one"));
+    }
+
+    /** Older members report no stamps; a version that another running version replaced is then known to be the earlier one. */
+    private static VersionId latest(Survey survey, List<History> running) {
+        List<VersionId> current =
+                running.stream().map(history -> currentOf(history).id()).toList();
+        List<VersionId> distinct = current.stream().distinct().toList();
+        if (distinct.stream().allMatch(id -> lastRelease(survey, id).millis() != 0)) {
+            return Collections.max(distinct, Comparator.comparing(id -> lastRelease(survey, id)));
+        }
+        List<VersionId> replaced = running.stream()
+                .flatMap(history -> history.predecessor().stream())
+                .distinct()
+                .toList();
+        return Collections.max(
+                distinct,
+                Comparator.comparing((VersionId id) -> !replaced.contains(id))
+                        .thenComparingInt(id -> Collections.frequency(current, id)));
+    }
+
+    private static ReleaseStamp lastRelease(Survey survey, VersionId id) {
+        return survey.versions()
+                .filter(version -> version.id().equals(id))
+                .map(Version::released)
+                .max(Comparator.naturalOrder())
+                .orElse(ReleaseStamp.NONE);
+    }
+
+    /** A directory that was only ever sent to some members must not spread to the others. */
+    private static RollbackTarget offer(Survey survey, VersionId version, boolean isSelective) {
+        List<String> holders = those(
+                survey.members(),
+                member -> !survey.isOlder(member)
+                        && survey.of(member).find(version).isPresent());
+        List<String> senders = survey.versions()
+                .map(other -> other.released().sender())
+                .distinct()
+                .filter(sender -> survey.of(sender).current().isEmpty())
+                .toList();
+        return new RollbackTarget(
+                version.content(), holders, isSelective || survey.versions().anyMatch(Version::forAll), senders);
+    }
+
+    /** An older member activates its newest copy with the manifest; an older relay hides the content ID from the members behind it. */
+    private static boolean mayMistake(Survey survey, String member, VersionId version) {
+        History history = survey.of(member);
+        List<Version> alike = history.versions().stream()
+                .filter(other -> other.id().manifest().equals(version.manifest()))
+                .toList();
+        if (alike.isEmpty()) {
+            return false;
+        }
+        if (!survey.isOlder(member)) {
+            return survey.hasOlder() && history.find(version).isEmpty();
+        }
+        return alike.stream().anyMatch(other -> !other.id().matches(version));
+    }
+}

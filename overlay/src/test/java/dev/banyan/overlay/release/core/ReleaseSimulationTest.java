@@ -1,0 +1,23 @@
+package dev.banyan.overlay.release.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReleaseSimulationTest {
+    private static final int SEQUENCES = 10_000;
+
+    @Test
+    void whatCommandsReportEqualsWhatMembersHave() {
+        ReleaseSimulation.Counts counts = new ReleaseSimulation.Counts();
+
+        for (long seed = 0; seed < SEQUENCES; seed++) {
+            new ReleaseSimulation(seed, counts).run();
+        }
+
+        assertThat(List.of(counts.superseded, counts.repeated, counts.rollbacks, counts.supplied, counts.pruned))
+                .as("how often each kind of event occurred")
+                .allMatch(count -> count > SEQUENCES / 10);
+    }
+}
