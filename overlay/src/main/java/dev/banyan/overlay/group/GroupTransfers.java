@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.GrowingCopy;
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.TransferSnapshot;
@@ -343,9 +343,9 @@ final class GroupTransfers {
         TransferHeader header = run.runner().header();
         boolean isFetched = header.origin().isPresent();
         if (isFetched) {
-            fetches.ended(header, effect.reason(), effect.mayReturn());
+            fetches.ended(header, effect);
         }
-        if (effect.mayReturn() || isFetched && !GrowingCopy.isWrong(effect.reason())) {
+        if (effect.mayReturn() || (isFetched && !effect.isWrongContent())) {
             run.runner().suspend(effect.reason());
         } else {
             run.runner().cancel(effect.reason());
@@ -415,6 +415,11 @@ final class GroupTransfers {
             this.number = number;
             this.growth = growth;
             this.arrival = new Arrival(host.hooks(), header);
+        }
+
+        @Override
+        public ContentSink sink() {
+            return growth == null ? ContentSink.NONE : growth;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.BulkSettings;
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.GrowingCopy;
 import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.TransferListener;
@@ -102,6 +103,11 @@ public record TransferFactory(
         @Override
         public void readable(ChunkFile file, long bytes) {
             owner.readable(file, bytes);
+        }
+
+        @Override
+        public ContentSink sink() {
+            return owner.sink();
         }
 
         @Override

@@ -223,7 +223,7 @@ final class Lifecycle {
                 boolean isTaken =
                         header.origin().isPresent() || !share.isSource && header.isTakenBy(neighbourhood.self);
                 boolean goesOn = isTaken && header.fileKey().equals(share.header.fileKey());
-                ended(share, reason, goesOn);
+                ended(share, reason, goesOn, Optional.empty());
             }
         }
     }
@@ -252,14 +252,14 @@ final class Lifecycle {
         }
         Share share = transfers.end(word);
         if (share != null) {
-            ended(share, word.reason(), word.sourceGone());
+            ended(share, word.reason(), word.sourceGone(), word.cause());
         }
         neighbourhood.passOn(word, saidBy);
     }
 
-    private void ended(Share share, String reason, boolean mayReturn) {
+    private void ended(Share share, String reason, boolean mayReturn, Optional<String> cause) {
         if (share.takesPart) {
-            effects.accept(new DirectoryEffect.End(share.header.id(), reason, mayReturn));
+            effects.accept(new DirectoryEffect.End(share.header.id(), reason, mayReturn, cause));
         }
     }
 

@@ -46,6 +46,8 @@ final class Share {
     @Nullable
     StripePlan plan;
 
+    /** At the source: the {@link EndCause} that members are told when the transfer ends. */
+    Optional<String> endCause = Optional.empty();
     /** Members at or below this node that have asked for fetched content. */
     final TreeSet<NodeId> joined = new TreeSet<>();
 
@@ -407,6 +409,6 @@ final class Share {
                         .map(failure -> "the source failed: " + failure)
                         .orElse("finished")
                 : "the source is not in the group any more";
-        return Optional.of(new TransferMessage.Ended(header.id(), reason, !isSource));
+        return Optional.of(new TransferMessage.Ended(header.id(), reason, !isSource, endCause));
     }
 }

@@ -283,6 +283,15 @@ public final class TransferDirectory {
         return update(nowNanos);
     }
 
+    /** This node's download is about to fail because its content is not what the key says. Members learn that when the transfer ends. */
+    public List<DirectoryEffect> wrongContent(long nowNanos, TransferId id) {
+        Share share = transfers.get(id);
+        if (share != null && share.isSource) {
+            share.endCause = Optional.of(EndCause.WRONG_CONTENT);
+        }
+        return update(nowNanos);
+    }
+
     /** The source of a stream has all of it; what {@link TransferEffect.StreamEnds} says. */
     public List<DirectoryEffect> streamEnded(long nowNanos, TransferId id) {
         Share share = transfers.get(id);
