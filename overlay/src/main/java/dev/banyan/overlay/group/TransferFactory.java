@@ -68,7 +68,7 @@ public record TransferFactory(
     private static final Logger LOG = LoggerFactory.getLogger(TransferFactory.class);
 
     static final String NO_DIRECTORY =
-            "no receive directory is set: set banyan.bulk.receive-directory, or call Group.receiveInto";
+            "no receive directory is set: set banyan.bulk.receive-directory, or call Group.receiveInto; to use the node as a relay only, leave it out with --where";
 
     /** A transfer that was made and has not given everything back. */
     public static final class Running implements TransferListener {

@@ -30,7 +30,7 @@ public record Activation(
     /** Is told before the name changes. Blocking; a thread of the disk pool. */
     @FunctionalInterface
     public interface Listener {
-        /** @throws StoreException to prevent the change */
+        /** Takes note of the change, or throws to prevent it. */
         void activating(Activation activation) throws StoreException;
     }
 }

@@ -8,9 +8,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,8 +20,7 @@ import java.util.Set;
  */
 final class Integrity {
     private static final int OWNER_EXECUTES = 0100;
-    /** Coarsest resolution of modification times in common file systems. */
-    private static final Duration CLOCK_TICK = Duration.ofSeconds(1);
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final StoredVersion version;
     private final FileOpener opener;
@@ -92,12 +91,11 @@ final class Integrity {
         if (facts.sizeBytes() != entry.sizeBytes() || lostExecute) {
             return false;
         }
-        Duration earlier = Duration.between(facts.modified(), entry.modified());
-        if (touched.isEmpty() && (earlier.isNegative() || earlier.compareTo(CLOCK_TICK) >= 0)) {
+        if (touched.isEmpty() && !TreeContent.isTimeOf(entry.modified(), facts.modified())) {
             touched = Optional.of(entry.text());
         }
         if (hashes && entry.sizeBytes() > 0) {
-            try (FileChannel file = opener.open(path, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
+            try (FileChannel file = opener.open(path, READ)) {
                 id.add(file, entry.sizeBytes());
             }
         }

@@ -154,7 +154,7 @@ final class TreeContent implements SourceContent {
     }
 
     /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */
-    private static boolean isTimeOf(Instant told, Instant now) {
+    static boolean isTimeOf(Instant told, Instant now) {
         return now.equals(told)
                 || CLOCKS.stream()
                         .anyMatch(tick -> now.getNano() % tick.toNanos() == 0

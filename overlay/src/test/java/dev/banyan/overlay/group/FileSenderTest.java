@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +41,7 @@ class FileSenderTest {
                 "127.0.0.1:2",
                 null,
                 transfers,
-                new Origins(new OriginSettings(Optional.empty(), 0, Set.of()), "a"),
+                new Origins(OriginSettings.defaults(), "a"),
                 GroupSettings.from(Section.at(ConfigFactory.load(), "banyan")),
                 new AtomicLong(),
                 new AtomicInteger(),

@@ -54,7 +54,7 @@ public record Release(
         }
     }
 
-    /** @throws IllegalArgumentException unless the text is a SHA-256 digest in lower-case hexadecimal digits */
+    /** Throws {@link IllegalArgumentException} unless the text is a SHA-256 digest in lower-case hexadecimal digits. */
     public static void requireDigest(String digest) {
         if (!VERSION.matcher(digest).matches()) {
             throw new IllegalArgumentException(

@@ -248,7 +248,7 @@ final class ReleaseSimulation {
             if (header.obsoletes(earlier.header()) && random.nextBoolean()) {
                 check(!earlier.causes().get(command.index()), "an earlier command ended a later one");
                 offers.remove(earlier);
-                inFlight.removeIf(delivery -> delivery.command() == earlier);
+                inFlight.removeIf(delivery -> delivery.command().index() == earlier.index());
             }
         }
         offers.add(command);
@@ -345,7 +345,7 @@ final class ReleaseSimulation {
 
     private void tookEffect(Command command, Node node, History before) {
         for (Command earlier : node.applied) {
-            check(earlier != command, "a finished command took effect again");
+            check(earlier.index() != command.index(), "a finished command took effect again");
             check(!earlier.causes().get(command.index()), "an earlier command replaced a later one");
         }
         node.applied.add(command);
@@ -367,7 +367,9 @@ final class ReleaseSimulation {
                     "a later command was rejected in favour of an earlier one");
         } else if (verdict == History.Verdict.REPEAT) {
             counts.repeated++;
-            check(node.applied.get(node.applied.size() - 1) == command, "a command was taken for a finished one");
+            check(
+                    node.applied.get(node.applied.size() - 1).index() == command.index(),
+                    "a command was taken for a finished one");
         }
     }
 
@@ -391,7 +393,8 @@ final class ReleaseSimulation {
             Optional<MemberState> counted =
                     command.plan().map(plan -> plan.count(node.name, reported)).orElse(Optional.of(reported));
             boolean isVerified = counted.orElse(null) instanceof MemberState.Verified;
-            boolean isLast = !node.applied.isEmpty() && node.applied.get(node.applied.size() - 1) == command;
+            boolean isLast = !node.applied.isEmpty()
+                    && node.applied.get(node.applied.size() - 1).index() == command.index();
             check(!isVerified || node.applied.contains(command), "a member is counted that never had the version");
             check(!isLast || isVerified, "a member that runs the version is not counted");
             check(!isLast || node.runs().equals(Optional.of(command.version())), "the version changed by itself");
