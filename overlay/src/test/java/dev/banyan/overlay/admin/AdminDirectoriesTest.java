@@ -100,7 +100,7 @@ class AdminDirectoriesTest {
 
         assertThat(answer.body())
                 .startsWith("{\"versions\":[{\"member\":\"node-2\",\"name\":\"app\",")
-                .endsWith("\"silent\":[\"node-3\"]}");
+                .endsWith("\"silent\":[\"node-3\"],\"members\":[\"node-2\"]}");
         assertThat(node.backend.calls).containsExactly("releases of my app");
     }
 
