@@ -8,6 +8,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -29,6 +31,7 @@ public final class HttpServer implements AutoCloseable {
     private final EventLoopGroup loop;
     private final ThreadPoolExecutor workers;
     private final ConnectionLimit connections;
+    private final ChannelGroup channels;
 
     /** @param name prefix of the thread names; the threads are daemons */
     public HttpServer(String name, HttpLimits limits) {
@@ -36,6 +39,7 @@ public final class HttpServer implements AutoCloseable {
         this.loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
         this.connections = new ConnectionLimit(limits.connectionsMax(), loop.next());
+        this.channels = new DefaultChannelGroup(loop.next(), /* stayClosed= */ true);
         // The queue is bounded by the connections: each has at most one entry, and withdraws it when it closes.
         this.workers = new ThreadPoolExecutor(
                 limits.handlersMax(),
@@ -62,6 +66,7 @@ public final class HttpServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        channels.add(channel);
                         HttpConnection.install(channel, limits, connections, workers, handler);
                     }
                 })
@@ -70,6 +75,7 @@ public final class HttpServer implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
+        channels.add(bound.channel());
         loop.execute(() -> connections.addListener(bound.channel()));
         return (InetSocketAddress) bound.channel().localAddress();
     }
@@ -80,6 +86,10 @@ public final class HttpServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        if (!loop.isShuttingDown()) {
+            // A loop that shuts down without a quiet period does not always close its channels.
+            channels.close().awaitUninterruptibly();
+        }
         loop.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
         workers.shutdown();
     }

@@ -29,17 +29,12 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     @Override
     public boolean serveShared() throws IOException {
         boolean hasSeveralRanges = exchange().header("Range").orElse("").contains(",");
-        if (exchange().isHead() || hasSeveralRanges) {
-            return false;
-        }
-        send(false);
-        return true;
+        return !exchange().isHead() && !hasSeveralRanges && send(false);
     }
 
     @Override
     public boolean serveCached() throws IOException {
-        send(true);
-        return true;
+        return send(true);
     }
 
     @Override
@@ -67,17 +62,21 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         }
     }
 
-    private void send(boolean onlyCached) throws IOException {
+    private boolean send(boolean onlyCached) throws IOException {
         FetchedContent content = pull.fetch(path, onlyCached);
         if (exchange().isHead()) {
             respond(Status.OK, content.bytes());
-            return;
+            return true;
         }
         Optional<ByteRange> asked = exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
         if (asked.isPresent() && !asked.get().isSatisfiable()) {
+            if (!onlyCached && content.available() < content.bytes()) {
+                // Until the download is verified, the length is only what the registry said to HEAD.
+                return false;
+            }
             exchange().responseHeaders().set("Content-Range", asked.get().response(content.bytes()));
             ErrorResponse.send(exchange(), Status.RANGE_NOT_SATISFIABLE, "the blob has " + content.bytes() + " bytes");
-            return;
+            return true;
         }
         ByteRange range = asked.orElse(new ByteRange(0, content.bytes()));
         try (BlobReader reader = new BlobReader(pull, path, content, range, onlyCached)) {
@@ -91,6 +90,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
                 exchange().write(buffer, count);
             }
         }
+        return true;
     }
 
     private void respond(int status, long bytes) throws IOException {

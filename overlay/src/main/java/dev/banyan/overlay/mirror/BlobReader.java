@@ -36,7 +36,7 @@ final class BlobReader implements Closeable {
     private final FetchedContent content;
     private final ByteRange range;
     private final boolean onlyCached;
-    /** Of a whole blob. Each source is checked by itself, but nothing else checks a body that is joined from two. */
+    /** Of a whole blob that is still being downloaded. If that fails its check, continuing from the registry must not hide it. */
     private final Optional<MessageDigest> digest;
 
     private InputStream stream = InputStream.nullInputStream();
@@ -52,7 +52,9 @@ final class BlobReader implements Closeable {
         this.content = content;
         this.range = range;
         this.onlyCached = onlyCached;
-        this.digest = range.bytes() == content.bytes() ? Optional.of(Sha256.create()) : Optional.empty();
+        boolean isUnverified = content.available() < content.bytes();
+        this.digest =
+                isUnverified && range.bytes() == content.bytes() ? Optional.of(Sha256.create()) : Optional.empty();
         this.position = range.from();
     }
 
@@ -158,7 +160,9 @@ final class BlobReader implements Closeable {
             return false;
         }
         boolean isRange = answer.status() == Status.PARTIAL_CONTENT
-                && answer.header("Content-Range").orElse("").startsWith("bytes " + position + "-");
+                && answer.header("Content-Range")
+                        .orElse("")
+                        .matches("bytes " + position + "-\\d+/(\\*|" + content.bytes() + ")");
         boolean isEncoded =
                 !answer.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
         if (isEncoded || !(isRange || (maySkip && answer.status() == Status.OK))) {

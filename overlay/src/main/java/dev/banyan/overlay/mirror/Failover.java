@@ -78,9 +78,11 @@ final class Failover {
         if (serveCached("the registry does not respond")) {
             return;
         }
-        Optional<OriginException> failure = pull.client().health().failure();
-        if (failure.isPresent() && canClientFallBack()) {
-            throw failure.get();
+        if (pull.client().health().isDown() && canClientFallBack()) {
+            String message = "the registry did not respond to an earlier request, and still does not" + outageAdvice();
+            pull.client().warn(message);
+            ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, message);
+            return;
         }
         pull.limitWait(Optional.empty());
         serveFromRegistry();
@@ -194,9 +196,10 @@ final class Failover {
         if (failure.isPlainHttp() && failure.location().isEmpty()) {
             return "; for a registry without TLS, write http:// before its name in banyan.mirror";
         }
-        if (!failure.isOutage() || redirect.isPresent()) {
-            return "";
-        }
+        return failure.isOutage() && redirect.isEmpty() ? outageAdvice() : "";
+    }
+
+    private String outageAdvice() {
         return withoutOrigin
                 ? "; no member has this content cached"
                 : "; set banyan.mirror.serve-without-origin = on to serve cached images during an outage";

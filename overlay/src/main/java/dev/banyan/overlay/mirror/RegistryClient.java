@@ -106,7 +106,7 @@ final class RegistryClient {
     private void record(@Nullable Throwable fault, long startNanos) {
         Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
         if (failure.isPresent() && isUnanswered(failure.get())) {
-            health.failed(failure.get(), startNanos);
+            health.failed(startNanos);
         } else if (fault == null || failure.isPresent()) {
             health.responded();
         }

@@ -1,13 +1,10 @@
 package dev.banyan.overlay.mirror;
 
-import dev.banyan.overlay.origin.OriginException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A circuit breaker that spares requests the wait for a registry that does not respond. It opens only after a request has waited in vain,
@@ -23,7 +20,7 @@ final class RegistryHealth {
     private final Supplier<CompletableFuture<?>> prober;
 
     private boolean isOpen;
-    private @Nullable OriginException failure;
+    private boolean isDown;
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private long probeStartNanos;
 
@@ -36,13 +33,13 @@ final class RegistryHealth {
     /** The registry responded, with any status. */
     synchronized void responded() {
         isOpen = false;
-        failure = null;
+        isDown = false;
     }
 
     /** A request that started at that time got no response. */
-    synchronized void failed(OriginException cause, long startNanos) {
+    synchronized void failed(long startNanos) {
         isOpen = nanoClock.getAsLong() - startNanos >= SLOW.toNanos();
-        failure = isOpen ? cause : null;
+        isDown = isOpen;
     }
 
     /** A request has been waiting for a long time, but has not failed. */
@@ -50,9 +47,9 @@ final class RegistryHealth {
         isOpen = true;
     }
 
-    /** The failure that opened the breaker; empty if it is closed or the registry may be merely slow. */
-    synchronized Optional<OriginException> failure() {
-        return Optional.ofNullable(failure);
+    /** Whether a failure opened the breaker; false if the registry may be merely slow. */
+    synchronized boolean isDown() {
+        return isDown;
     }
 
     /** Whether a request can expect a timely outcome. Blocks for at most {@link #SLOW}, and only while the breaker is open. */

@@ -100,6 +100,16 @@ class HttpServerTest {
     }
 
     @Test
+    void closingReleasesThePortAtOnce() throws IOException {
+        start(GENEROUS, ECHO);
+        for (int i = 0; i < 200; i++) {
+            server.close();
+            server = new HttpServer("test", GENEROUS);
+            assertThat(server.listen(address, ECHO)).isEqualTo(address);
+        }
+    }
+
+    @Test
     void closesOnATlsHelloWithoutWaiting() throws IOException {
         start(GENEROUS, ECHO);
         assertThat(untilClosed(send("\u0016\u0003\u0001"))).isEmpty();

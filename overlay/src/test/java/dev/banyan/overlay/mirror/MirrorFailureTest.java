@@ -3,7 +3,10 @@ package dev.banyan.overlay.mirror;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FreePorts;
@@ -12,7 +15,9 @@ import dev.banyan.overlay.http.HttpExchange;
 import dev.banyan.overlay.http.HttpHandler;
 import dev.banyan.overlay.http.HttpLimits;
 import dev.banyan.overlay.http.HttpServer;
+import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.overlay.origin.Origins;
+import dev.banyan.tree.config.Section;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +61,7 @@ class MirrorFailureTest {
     private static final String BLOB = "/v2/app/blobs/" + Sha256.of(LAYER);
 
     private final HttpServer servers = new HttpServer("registry", new HttpLimits(64, 8, 8192, SOON, SOON, SOON));
-    private final Origins origins = TestOrigins.create("");
+    private Origins origins = new Origins(OriginSettings.defaults(), "test");
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final int port = FreePorts.next();
 
@@ -235,6 +240,36 @@ class MirrorFailureTest {
         assertThat(end.headers().firstValue("Banyan-From")).contains("ORIGIN");
         assertThat(ask("GET", BLOB, "Range", "bytes=900-999").body()).hasSize(100);
         assertThat(requests).containsExactly("GET " + BLOB + " bytes=999900-999999");
+    }
+
+    @Test
+    void anUnverifiedLengthDoesNotRefuseARange() throws Exception {
+        group = Prefix.of(0);
+        registry = exchange -> exchange.respond(206, new byte[] {1});
+        assertThat(ask("GET", BLOB, "Range", "bytes=1000000-").statusCode()).isEqualTo(206);
+    }
+
+    @Test
+    void aRegistryThatTimesOutIsWaitedForOnceAndUsedAgainWhenItResponds() throws Exception {
+        CompletableFuture<Void> recovered = new CompletableFuture<>();
+        registry = exchange -> {
+            recovered.join();
+            serveLayer(exchange);
+        };
+        Config config = ConfigFactory.parseString("banyan.origin.first-byte-timeout = 2100ms")
+                .withFallback(ConfigFactory.defaultReference());
+        origins.close();
+        origins = new Origins(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()), "test");
+        start("http://" + registryAddress, false);
+        for (int i = 0; i < 3; i++) {
+            assertThat(ask("GET", "/v2/app/manifests/v1").statusCode()).isEqualTo(503);
+        }
+        assertThat(requests)
+                .filteredOn(request -> request.contains("/manifests/"))
+                .hasSize(1);
+        recovered.complete(null);
+        assertThat(ask("GET", BLOB).body()).isEqualTo(LAYER);
+        await().until(() -> ask("GET", "/v2/app/manifests/v1").statusCode() == 200);
     }
 
     @Test
