@@ -26,15 +26,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan preload}: members get what a server has before anybody asks for it there. */
+/** {@code banyan preload}: fills the caches of members before their clients need the content. */
 @Command(
         name = "preload",
         description = {
-            "Has a running node bring a file of a web server or a container image to other members of its group, and waits until they"
-                    + " have it. The server sends it once. 'banyan get' of the same URL finds it there, and so do clients that pull the"
-                    + " image through a node.",
-            "Each member keeps it in banyan.origin.directory, up to banyan.origin.limit. Interrupting this command does not stop the"
-                    + " transfer that runs; parts of an image that have not begun do not come.",
+            "Copy a URL or a container image into members' caches.",
+            "The origin sends it once, and the command waits until the members have it. 'banyan get' and the registry mirror then find it"
+                    + " in the cache. Private images use your 'docker login' or 'podman login'.",
+            "Interrupting the command does not stop the running transfer, but skips the remaining layers of an image.",
             "--to also accepts 'all' (the default) or a count of members, chosen at random among those that match --where."
         })
 public final class PreloadCommand implements Runnable {
@@ -46,19 +45,19 @@ public final class PreloadCommand implements Runnable {
 
     @Parameters(
             paramLabel = "URL|IMAGE",
-            description = "What to bring: http:// or https://, or an image, written as for 'docker pull'.")
+            description = "An http:// or https:// URL, or an image name as for 'docker pull'.")
     private String what = "";
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(names = "--digest", paramLabel = "sha256:HEX", description = "What the file must have.")
+    @Option(names = "--digest", paramLabel = "sha256:HEX", description = "The expected digest of the file.")
     private @Nullable String digest;
 
     @Option(
             names = {"-H", "--header"},
             paramLabel = "'NAME: VALUE'",
-            description = "A header for that server alone, such as a token; as often as needed.")
+            description = "A request header for the origin, such as a token. Repeatable.")
     private List<String> headers = List.of();
 
     @Option(
@@ -71,12 +70,10 @@ public final class PreloadCommand implements Runnable {
     @Option(
             names = "--platform",
             paramLabel = "OS/ARCH",
-            description = "Of an image: for which machines, such as linux/arm64 (default: for those like this one).")
+            description = "The image's platform, such as linux/arm64 (default: this machine's).")
     private @Nullable String platform;
 
-    @Option(
-            names = "--json",
-            description = "Print one JSON object: how the transfer stands at the end. One for each part of an image.")
+    @Option(names = "--json", description = "Print the final state as a JSON object, one for each part of an image.")
     private boolean json;
 
     @Spec

@@ -76,18 +76,20 @@ class MirrorFailureTest {
     /** Content of which the group has a prefix, and then fails. */
     private static final class Prefix implements FetchedContent {
         private final byte[] prefix;
+        private final long bytes;
 
-        Prefix(byte[] prefix) {
+        Prefix(byte[] prefix, long bytes) {
+            this.bytes = bytes;
             this.prefix = prefix;
         }
 
         static Optional<FetchedContent> of(int bytes) {
-            return Optional.of(new Prefix(Arrays.copyOf(LAYER, bytes)));
+            return Optional.of(new Prefix(Arrays.copyOf(LAYER, bytes), LAYER.length));
         }
 
         @Override
         public long bytes() {
-            return LAYER.length;
+            return bytes;
         }
 
         @Override
@@ -120,6 +122,9 @@ class MirrorFailureTest {
 
                 @Override
                 public int read(byte[] into, int offset, int length) throws IOException {
+                    if (prefix.length == bytes) {
+                        return -1;
+                    }
                     throw new IOException("the member that downloads it has left");
                 }
             };
@@ -227,7 +232,7 @@ class MirrorFailureTest {
 
     @Test
     void partsThatDoNotAddUpToTheDigestAreNeverCompleted() {
-        group = Optional.of(new Prefix(new byte[300_000]));
+        group = Optional.of(new Prefix(new byte[300_000], LAYER.length));
         assertThatThrownBy(() -> ask("GET", BLOB)).isInstanceOf(IOException.class);
     }
 
@@ -363,6 +368,20 @@ class MirrorFailureTest {
             registry = status(refusal);
             assertThat(ask("GET", BLOB).statusCode()).isEqualTo(refusal);
         }
+    }
+
+    @Test
+    void inAnOutageAPreloadedManifestHasItsTypeAndLengthAlsoForHead() throws Exception {
+        byte[] index = "{\"manifests\":[]}".getBytes(StandardCharsets.UTF_8);
+        group = Optional.of(new Prefix(index, index.length));
+        registry = status(503);
+        start("http://" + registryAddress, true);
+        assertThat(ask("HEAD", "/v2/app/manifests/" + Sha256.of(index))
+                        .headers()
+                        .map())
+                .containsEntry("content-type", List.of("application/vnd.oci.image.index.v1+json"))
+                .containsEntry("content-length", List.of("16"))
+                .containsEntry("docker-content-digest", List.of(Sha256.of(index)));
     }
 
     @Test
