@@ -244,6 +244,31 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    void twoLabelsInToMeanEitherAndTheCommandSaysSo() throws IOException {
+        String before = Files.readString(config("a"));
+        TestConsole console = new TestConsole();
+        awaitLabels();
+        try {
+            Files.writeString(config("a"), before + "banyan.labels.tier = 1\n");
+            console.run("reload", "--node", config("a").toString());
+            await().until(() -> {
+                console.run(
+                        "ask",
+                        "any",
+                        "--to",
+                        "zone=south,tier=1",
+                        "--node",
+                        config("a").toString());
+                return console.err().contains("selected 2 members: b, a");
+            });
+            assertThat(console.err()).contains("any of these labels", "--where");
+        } finally {
+            Files.writeString(config("a"), before);
+            console.run("reload", "--node", config("a").toString());
+        }
+    }
+
+    @Test
     void publishingToNobodyFailsAndNamesWhatStandsForNoMember() {
         TestConsole writer = new TestConsole();
         assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);
