@@ -77,7 +77,7 @@ public record HeldVersion(
             versions.add(one.asVersion(versions.size() + 1));
             current = one.present ? versions.size() : current;
         }
-        return new History(versions, current, ReleaseStamp.NONE, History.NONE);
+        return new History(versions, current, ReleaseStamp.NONE, List.of());
     }
 
     private Version asVersion(int number) {

@@ -47,17 +47,18 @@ final class VersionLayout {
     private final Path hidden;
 
     /** The part of a {@link History} that belongs to no single version. */
-    record State(int format, long appliedMillis, String appliedTransfer, int lastGood) {
+    record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
         static final int FORMAT = 1;
         static final State INITIAL = of(History.EMPTY);
 
         State {
             Objects.requireNonNull(appliedTransfer, "appliedTransfer");
+            good = List.copyOf(Objects.requireNonNullElse(good, List.of()));
         }
 
         static State of(History history) {
             ReleaseStamp applied = history.applied();
-            return new State(FORMAT, applied.millis(), applied.transfer(), history.lastGoodNumber());
+            return new State(FORMAT, applied.millis(), applied.transfer(), history.goodNumbers());
         }
 
         ReleaseStamp applied() {

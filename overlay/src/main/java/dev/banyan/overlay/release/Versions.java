@@ -44,6 +44,7 @@ final class Versions {
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
     private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
+    private static final Pattern ANY_NUMBER = Pattern.compile(NUMBER.pattern() + "|" + REMOVED_NUMBER.pattern());
 
     private final Path target;
     private final VersionLayout layout;
@@ -94,7 +95,7 @@ final class Versions {
     }
 
     private static int numberOf(Path version) {
-        return Integer.parseInt(String.valueOf(version.getFileName()));
+        return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED, ""));
     }
 
     /** The version that the name points to. */
@@ -103,12 +104,9 @@ final class Versions {
     }
 
     private Optional<StoredVersion> currentOf(List<StoredVersion> all) throws IOException {
-        if (!StoredName.isReceivedDirectory(target)) {
-            return Optional.empty();
-        }
-        Path files = target.resolveSibling(Files.readSymbolicLink(target));
+        Optional<Path> directory = StoredName.linkedVersion(target);
         return all.stream()
-                .filter(version -> files.startsWith(version.directory()))
+                .filter(version -> directory.equals(Optional.of(version.directory())))
                 .findFirst();
     }
 
@@ -122,7 +120,7 @@ final class Versions {
                 all.stream().map(StoredVersion::asVersion).toList(),
                 current.map(Version::number).orElse(History.NONE),
                 Collections.max(List.of(state.applied(), released)),
-                state.lastGood());
+                state.good());
     }
 
     /** @throws StoreException if the version has been pruned */
@@ -173,7 +171,7 @@ final class Versions {
     }
 
     int nextNumber() throws IOException {
-        return layout.entries(NUMBER).stream()
+        return layout.entries(ANY_NUMBER).stream()
                         .mapToInt(Versions::numberOf)
                         .max()
                         .orElse(0)
@@ -218,8 +216,10 @@ final class Versions {
             throw removed(version.number());
         }
         Optional<StoredVersion> replaced = current();
-        if (replaced.isPresent()) {
-            setLastUse(replaced.get(), Instant.now());
+        for (Version used : next.versions()) {
+            if (replaced.isPresent() && used.number() == replaced.get().number()) {
+                setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
+            }
         }
         Path link = parent.resolve(VersionLayout.NEXT);
         Path receiveDirectory = parent.resolve("..").normalize();
@@ -257,7 +257,6 @@ final class Versions {
 
     /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
     void sweep(Instant now) throws IOException {
-        deleteRemoved();
         synchronized (lock()) {
             for (Version version : history().prunable(now.toEpochMilli())) {
                 LOG.info("pruning version {} of {}", version.id().shortText(), target);
@@ -270,13 +269,18 @@ final class Versions {
         }
         deleteRemoved();
         synchronized (lock()) {
-            layout.deleteEmpty(layout.entries(NUMBER).isEmpty());
+            layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
         }
     }
 
     private void deleteRemoved() throws IOException {
         for (Path path : layout.entries(REMOVED_NUMBER)) {
-            Trees.delete(path);
+            try {
+                Trees.delete(path);
+            } catch (IOException e) {
+                // The application may have created files as another user; that must not stop all pruning.
+                LOG.warn("cannot delete {}: {}; delete it by hand", path, e.toString());
+            }
         }
     }
 }

@@ -52,4 +52,30 @@ class ReleasesCommandTest extends AdminCommandTest {
         assertThat(admin.requests())
                 .contains("POST /v1/releases/my%20app/rollback {\"version\":\"3f2a\",\"to\":[\"role=web\"]}");
     }
+
+    @Test
+    void namesTheMembersThatDifferOrHaveNoVersion() {
+        String versions = String.join(
+                ",", version("node-2", 'b', true), version("node-3", 'b', true), version("node-4", 'a', true));
+        admin.answers("GET /v1/releases", 200, """
+                {"versions":[%s],"silent":[],"members":["node-1","node-2","node-3","node-4","node-5"]}""".formatted(versions));
+
+        assertThat(run("releases")).isEqualTo(ExitCode.OK);
+        assertThat(recorded.err().lines())
+                .containsExactly("banyan: app is at version aaaaaaaaaaaa on node-4", "banyan: app is not on node-5");
+    }
+
+    @Test
+    void rollbackPrintsItsVersionAndHowToRepeatIt() {
+        admin.answers("POST /v1/releases/app/rollback", 202, """
+                {"id":"node-1/17/4","fileName":"app","fileBytes":0,"members":2,"verified":1,"failed":1,"verifiedBytes":0,"bytesSent":0,\
+                "seconds":0.1,"done":true,"error":null,"unfinished":[],"missing":[{"member":"node-3","outcome":"FAILED","detail":"modified"}],\
+                "notes":[],"rollbackVersion":"%s"}""".formatted("a".repeat(64)));
+
+        assertThat(run("rollback", "app")).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.out()).startsWith("app: rolling back to version aaaaaaaaaaaa\napp: 1 of 2 verified");
+        assertThat(recorded.err())
+                .contains("'banyan rollback app --version-id aaaaaaaaaaaa'")
+                .doesNotContain("sending");
+    }
 }

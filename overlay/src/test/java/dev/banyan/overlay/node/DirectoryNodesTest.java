@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ReceivedFile;
@@ -48,6 +49,10 @@ class DirectoryNodesTest {
         nodes.close();
     }
 
+    private static Nodes.Party party(String group) {
+        return nodes.party(group, "a", "b", "c");
+    }
+
     private static void assertArrived(Path original, Nodes.Party party, String... members) throws IOException {
         for (String member : members) {
             assertThat(SampleTree.listing(party.target(member).resolve(original.getFileName())))
@@ -58,7 +63,7 @@ class DirectoryNodesTest {
 
     @Test
     void aDirectoryReachesAllMembersAndItsNextVersionTakesItsPlace() throws Exception {
-        Nodes.Party party = nodes.party("versions").receiveEverywhere();
+        Nodes.Party party = party("versions").receiveEverywhere();
         List<ReceivedFile> received = new CopyOnWriteArrayList<>();
         party.at("c").received().runForeach(received::add, nodes.node("c").system());
         Path app = SampleTree.make(directory.resolve("v1").resolve("app"), 400, 1);
@@ -79,7 +84,7 @@ class DirectoryNodesTest {
 
     @Test
     void aSmallDirectoryComesWithItsAnnouncementAndOneThatIsThereAlreadyIsNotSentAgain() throws Exception {
-        Nodes.Party party = nodes.party("again").receiveEverywhere();
+        Nodes.Party party = party("again").receiveEverywhere();
         Path small = Files.createDirectories(directory.resolve("again").resolve("small"));
         Files.writeString(small.resolve("file"), "text");
         Nodes.assertVerified(party.at("a").send(small), "b", "c");
@@ -97,7 +102,7 @@ class DirectoryNodesTest {
 
     @Test
     void ofTheNextVersionOnlyTheDifferenceIsSent() throws Exception {
-        Nodes.Party party = nodes.party("difference").receiveEverywhere();
+        Nodes.Party party = party("difference").receiveEverywhere();
         Path app = Files.createDirectories(directory.resolve("difference").resolve("app"));
         Random random = new Random(5);
         for (int file = 0; file < 100; file++) {
@@ -121,7 +126,7 @@ class DirectoryNodesTest {
 
     @Test
     void membersGoBackToTheVersionBeforeAndForthAgain() throws Exception {
-        Nodes.Party party = nodes.party("rollback").receiveEverywhere();
+        Nodes.Party party = party("rollback").receiveEverywhere();
         List<Path> versions = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             Path app = SampleTree.make(directory.resolve("rollback" + number).resolve("app"), 20, number);
@@ -151,12 +156,95 @@ class DirectoryNodesTest {
         assertArrived(versions.get(2), party, "b", "c");
 
         // The node that gives the order has received the directory too.
-        party.at("b")
-                .rollback("app", Optional.empty(), SendOptions.defaults())
-                .thenCompose(Transfer::completion)
+        Nodes.assertVerified(rollbackAt(party.at("b")), "b", "c");
+        assertArrived(versions.get(1), party, "b", "c");
+        assertThat(party.target("a").resolve("app"))
+                .as("at the node that only sent it")
+                .doesNotExist();
+        Nodes.assertVerified(rollbackAt(party.at("b"), "b"), "b");
+        assertArrived(versions.get(0), party, "b");
+        assertArrived(versions.get(1), party, "c");
+    }
+
+    private static Transfer rollbackAt(Group group, String... members) {
+        SendOptions all = SendOptions.defaults();
+        return group.rollback("app", Optional.empty(), members.length == 0 ? all : all.withReceivers(List.of(members)))
                 .toCompletableFuture()
                 .join();
-        assertArrived(versions.get(1), party, "b", "c");
+    }
+
+    private static Path build(String name, int seed) throws IOException {
+        return SampleTree.make(directory.resolve(name).resolve("app"), 20, seed);
+    }
+
+    @Test
+    void aMemberThatJoinsAfterARollbackGetsTheVersionFromAnother() throws Exception {
+        Nodes.Party party = nodes.party("joiner", "a", "b").receiveEverywhere();
+        Path good = build("joiner-good", 1);
+        Nodes.assertVerified(party.at("a").send(good), "b");
+        Nodes.assertVerified(party.at("a").send(build("joiner-bad", 2)), "b");
+        Transfer back = rollbackAt(party.at("a"));
+        Nodes.assertVerified(back, "b");
+
+        Path in = Files.createDirectories(party.target("d"));
+        nodes.start("d", s -> s.with("banyan.bulk.receive-directory", in.toString()));
+        party.add("d");
+        Awaitility.await().until(() -> Files.exists(in.resolve("app")));
+
+        assertArrived(good, party, "d");
+        assertThat(party.at("d")
+                        .releases(Optional.of("app"))
+                        .toCompletableFuture()
+                        .join()
+                        .byMember()
+                        .get("d"))
+                .extracting(ReleaseVersion::version)
+                .containsExactly(back.rollbackVersion().orElseThrow());
+    }
+
+    @Test
+    void aMemberWhoseCopyWasModifiedRollsBackButIsNotVerified() throws Exception {
+        Nodes.Party party = party("modified").receiveEverywhere();
+        Path good = build("modified-good", 1);
+        Files.writeString(good.resolve("index"), "good");
+        Nodes.assertVerified(party.at("a").send(good), "b", "c");
+        Path copy = party.target("c").resolve("app").toRealPath();
+        Nodes.assertVerified(party.at("a").send(build("modified-bad", 2)), "b", "c");
+        Files.delete(copy.resolve("index"));
+
+        Map<String, MemberResult> results = Nodes.results(rollbackAt(party.at("a")));
+
+        assertThat(results.get("b").outcome()).isEqualTo(MemberResult.Outcome.VERIFIED);
+        assertThat(results.get("c").detail()).isEqualTo("rolled back, but its copy is modified: index is missing");
+        assertThat(party.target("c").resolve("app").toRealPath()).isEqualTo(copy);
+    }
+
+    @Test
+    void aLaterReleaseOfAnotherSenderEndsAnEarlierOne() throws Exception {
+        Nodes.Party party = party("two-senders").receiveEverywhere();
+        Path slow = build("two-senders-slow", 1);
+        Files.move(nodes.file("two-senders-data", 4_000_000), slow.resolve("data"));
+        Path later = build("two-senders-later", 2);
+
+        Transfer earlier = party.at("a").send(slow, SendOptions.defaults().withLimit(100_000));
+        Awaitility.await().until(() -> !party.at("c").transfers().isEmpty());
+        Nodes.assertVerified(party.at("b").send(later), "a", "c");
+
+        assertThat(Nodes.results(earlier).get("c").detail()).contains("superseded by a later release");
+        assertArrived(later, party, "a", "c");
+    }
+
+    @Test
+    void aReleaseComesAfterOneWhoseSenderHadAClockFarAhead() throws Exception {
+        Nodes.Party party = party("skew").receiveEverywhere();
+        Nodes.assertVerified(party.at("a").send(build("skew-first", 1)), "b", "c");
+        Path state = party.target("c").resolve("app.versions/banyan-state");
+        Files.writeString(state, Files.readString(state).replace("\"appliedMillis\":", "\"appliedMillis\":9"));
+        Path next = build("skew-next", 2);
+
+        Nodes.assertVerified(party.at("a").send(next), "b", "c");
+
+        assertArrived(next, party, "b", "c");
     }
 
     private static long lastTransfer(GatheredAnswers<List<ReleaseVersion>> held) {
@@ -183,7 +271,7 @@ class DirectoryNodesTest {
 
     @Test
     void aNameThatSomethingElseHasIsRefusedThereAlone() throws Exception {
-        Nodes.Party party = nodes.party("taken").receiveEverywhere();
+        Nodes.Party party = party("taken").receiveEverywhere();
         Path app = SampleTree.make(directory.resolve("taken").resolve("app"), 20, 4);
         Path own = Files.createDirectory(party.target("b").resolve("app"));
 
@@ -197,7 +285,7 @@ class DirectoryNodesTest {
 
     @Test
     void aDirectoryThatCannotBeReadIsRefusedAtOnce() {
-        Nodes.Party party = nodes.party("unreadable");
+        Nodes.Party party = party("unreadable");
 
         assertThatThrownBy(() -> party.at("a").send(Path.of("/")))
                 .isInstanceOf(OverlayException.class)

@@ -131,6 +131,25 @@ class HookNodesTest {
         assertThat(party.target("c").resolve("app").resolve("version")).hasContent("1");
     }
 
+    @Test
+    void aRollbackThatDoesNotStartTheHookSaysSo() throws Exception {
+        Nodes.Party party = nodes.party("unhooked", "a", "b", "c").receiveEverywhere();
+        Path site = Files.createDirectories(directory.resolve("unhooked-source").resolve("site"));
+        for (String version : List.of("1", "2")) {
+            Files.writeString(site.resolve("version"), version);
+            result(party.at("a").send(site));
+        }
+
+        TransferResult back = result(party.at("b")
+                .rollback("site", Optional.empty(), SendOptions.defaults())
+                .toCompletableFuture()
+                .get(SOON.toSeconds(), TimeUnit.SECONDS));
+
+        assertThat(back.hookFailures()).extracting(MemberResult::member).containsExactly("b", "c");
+        assertThat(back.hookFailures().get(0).hook().orElseThrow().output())
+                .containsExactly("not run: banyan.receive.hook-from does not name b");
+    }
+
     /** Whether the other hook has worked. */
     private static boolean runningAlone(TransferProgress.Hooks hooks) {
         return hooks.running() == 1 && hooks.worked() == 1;

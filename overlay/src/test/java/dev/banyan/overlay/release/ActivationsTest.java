@@ -185,7 +185,6 @@ class ActivationsTest {
         VersionId first = release("first", 1);
         release("second", 2);
         rollBack(first, 3);
-        Files.setLastModifiedTime(in.resolve("app.versions/2/about"), FIXED);
         release("third", 4);
 
         assertThat(afterPruning()).containsExactly("first", "third");
@@ -200,7 +199,32 @@ class ActivationsTest {
         assertThat(afterPruning()).containsExactly("good", "broken 2", "broken 3");
 
         receiver().hookSucceeded(in.resolve("app"), release("fixed", 5).text());
-        assertThat(afterPruning()).containsExactly("broken 3", "fixed");
+        assertThat(afterPruning()).containsExactly("good", "broken 3", "fixed");
+        receiver().hookSucceeded(in.resolve("app"), release("better", 6).text());
+        assertThat(afterPruning()).containsExactly("fixed", "better");
+    }
+
+    @Test
+    void thePredecessorIsKeptWhateverTheTimesOfTheVersionsSay() throws IOException {
+        release("first", 1);
+        release("second", 2);
+        release("third", 3);
+        Files.setLastModifiedTime(in.resolve("app.versions/2/about"), FIXED);
+
+        assertThat(afterPruning()).containsExactly("second", "third");
+    }
+
+    @Test
+    void aVersionThatAnOperatorLinkedByHandIsTheCurrentOne() throws IOException {
+        VersionId good = release("good", 1);
+        Path files = in.resolve("app").toRealPath();
+        release("bad", 2);
+        Files.delete(in.resolve("app"));
+        Files.createSymbolicLink(in.resolve("app"), files);
+
+        assertThat(afterPruning()).contains("good");
+        release("fixed", 3);
+        assertThat(history().predecessor()).contains(good);
     }
 
     @ParameterizedTest
@@ -266,7 +290,6 @@ class ActivationsTest {
         assertThat(history().predecessor()).contains(first);
         assertThat(rollBack(first, 3).damage()).isEmpty();
         assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of(".app.versions/1/files"));
-        Files.setLastModifiedTime(in.resolve(".app.versions/2/about"), FIXED);
         release("the third", 4);
         assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of("app.versions/3/files"));
         assertThat(history().predecessor()).contains(first);

@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** The name that a received file has on disk. */
 public final class StoredName {
@@ -49,12 +50,27 @@ public final class StoredName {
 
     /** Whether this is the link to a version of a received directory. */
     public static boolean isReceivedDirectory(Path target) throws IOException {
+        return linkedVersion(target).isPresent();
+    }
+
+    /** The directory of the version that the target links to, also if an operator has replaced the link by an absolute one; empty if it is no such link. */
+    public static Optional<Path> linkedVersion(Path target) throws IOException {
         if (!Files.isSymbolicLink(target)) {
-            return false;
+            return Optional.empty();
         }
-        Path link = Files.readSymbolicLink(target);
-        return link.startsWith(hiddenVersions(target).getFileName())
-                || link.startsWith(versions(target).getFileName()) && link.getNameCount() == 3 && link.endsWith(FILES);
+        Path files = target.resolveSibling(Files.readSymbolicLink(target)).normalize();
+        int count = files.getNameCount();
+        if (count >= 3 && files.endsWith(FILES)) {
+            for (Path versions : List.of(versions(target), hiddenVersions(target))) {
+                Path version = versions.resolve(files.getName(count - 2));
+                Path own = version.resolve(FILES);
+                if (own.normalize().equals(files)
+                        || (Files.exists(own) && Files.exists(target) && Files.isSameFile(own, target))) {
+                    return Optional.of(version);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** The one that its source gives it; of fetched content one that follows from the key, so that it is found again. */

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
  *
  * @param currentNumber the version that the name points to; {@link #NONE} if there is none
  * @param applied stamp of the last release or rollback that took effect
- * @param lastGoodNumber the last version whose hook succeeded; {@link #NONE} if there is none
+ * @param goodNumbers the last two versions whose hook succeeded, the latest first
  */
-public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, int lastGoodNumber) {
+public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, List<Integer> goodNumbers) {
     /** The number of no version. */
     public static final int NONE = 0;
 
     /** Of a member that never received the directory. */
-    public static final History EMPTY = new History(List.of(), NONE, ReleaseStamp.NONE, NONE);
+    public static final History EMPTY = new History(List.of(), NONE, ReleaseStamp.NONE, List.of());
 
     /** A version is kept at least this long after its last use, because programs may still be reading it. */
     public static final Duration GRACE = Duration.ofMinutes(10);
@@ -42,6 +42,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
 
     public History {
         versions = List.copyOf(versions);
+        goodNumbers = List.copyOf(goodNumbers);
     }
 
     /** The ordering rule. A stamp without a clock reading cannot be ordered and takes effect on arrival. */
@@ -73,9 +74,14 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     }
 
     private History activate(int number, ReleaseStamp stamp, long nowMillis) {
-        History left = current().map(current -> with(current.usedAt(nowMillis))).orElse(this);
+        // Later than every other use, also if the wall clock was set back.
+        long leftMillis = versions.stream()
+                .mapToLong(version -> version.lastUseMillis() + 1)
+                .reduce(nowMillis, Math::max);
+        History left =
+                current().map(current -> with(current.usedAt(leftMillis))).orElse(this);
         ReleaseStamp next = new ReleaseStamp(Math.max(stamp.millis(), applied.millis()), stamp.transfer());
-        return new History(left.versions, number, next, lastGoodNumber);
+        return new History(left.versions, number, next, goodNumbers);
     }
 
     /** Adds a copy, or replaces the one with the same number, without making it current. */
@@ -83,7 +89,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
         List<Version> all = new ArrayList<>(versions);
         all.removeIf(other -> other.number() == version.number());
         all.add(version);
-        return new History(all, currentNumber, applied, lastGoodNumber);
+        return new History(all, currentNumber, applied, goodNumbers);
     }
 
     /**
@@ -93,7 +99,11 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
      */
     public History hookSucceeded(String id) {
         return preferred(versions.stream().filter(version -> version.id().startsWith(id)))
-                .map(good -> new History(versions, currentNumber, applied, good.number()))
+                .map(good -> Stream.concat(Stream.of(good.number()), goodNumbers.stream())
+                        .distinct()
+                        .limit(2)
+                        .toList())
+                .map(numbers -> new History(versions, currentNumber, applied, numbers))
                 .orElse(this);
     }
 
@@ -144,29 +154,41 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     }
 
     /**
-     * The copies that are pruned once their {@link #GRACE} is over: all but the current one, the last good one, and one copy of each of the
-     * {@code keepVersions} versions used last. If the user has removed the name, all of them.
+     * The copies that are pruned once their {@link #GRACE} is over. Kept are the current one, one copy of each of the {@code keepVersions}
+     * versions used last, and the last good one. Unless {@code keepVersions} is 0, so is the last good one before the current one, so that
+     * failed releases do not displace every version that is worth a rollback. If the user has removed the name, nothing is kept.
      */
     public List<Version> surplus() {
         Version current = current().orElse(null);
         if (current == null) {
             return versions;
         }
+        boolean keepsEarlierGood = current.keepVersions() > 0 && goodNumbers.indexOf(currentNumber) == 0;
+        List<Integer> good =
+                keepsEarlierGood ? goodNumbers : goodNumbers.stream().limit(1).toList();
         List<VersionId> kept = new ArrayList<>();
         List<Version> surplus = new ArrayList<>();
-        for (Version version : versions.stream().sorted(LAST_USED_FIRST).toList()) {
+        for (Version version : previousByValue(current)) {
             VersionId id = version.id();
             boolean isCopy = id.isExact() && (id.equals(current.id()) || kept.contains(id));
-            if (version.number() == currentNumber) {
-                continue;
-            }
             if (!isCopy && kept.size() < current.keepVersions()) {
                 kept.add(id);
-            } else if (version.number() != lastGoodNumber) {
+            } else if (!good.contains(version.number())) {
                 surplus.add(version);
             }
         }
         return surplus;
+    }
+
+    /** After a release its predecessor comes first whatever the times say, because a restored backup or a cancelled transfer changes them. */
+    private List<Version> previousByValue(Version current) {
+        Optional<VersionId> first = predecessor()
+                .filter(id -> applied.transfer().equals(current.released().transfer()));
+        return versions.stream()
+                .filter(version -> version.number() != currentNumber)
+                .sorted(Comparator.comparing((Version version) -> !first.equals(Optional.of(version.id())))
+                        .thenComparing(LAST_USED_FIRST))
+                .toList();
     }
 
     /** The copies to delete now. */

@@ -36,7 +36,7 @@ public final class Survey {
                     return exact != null && exact.matches(version.id()) ? version.identifiedAs(exact) : version;
                 })
                 .toList();
-        return new History(versions, history.currentNumber(), history.applied(), history.lastGoodNumber());
+        return new History(versions, history.currentNumber(), history.applied(), history.goodNumbers());
     }
 
     /** The history of a member, with content IDs wherever the group knows them; empty if it did not answer. */

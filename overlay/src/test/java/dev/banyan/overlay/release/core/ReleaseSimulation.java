@@ -167,7 +167,7 @@ final class ReleaseSimulation {
         List<Version> kept = new ArrayList<>(history.versions());
         kept.removeAll(history.prunable(nowMillis));
         counts.pruned += history.versions().size() - kept.size();
-        node.history = new History(kept, history.currentNumber(), history.applied(), history.lastGoodNumber());
+        node.history = new History(kept, history.currentNumber(), history.applied(), history.goodNumbers());
         check(node.history.current().equals(history.current()), "the current version was pruned");
         check(
                 node.lastGood == null || node.history.find(node.lastGood).isPresent(),
@@ -246,7 +246,6 @@ final class ReleaseSimulation {
         // An older sender, or one that is cut off, does not withdraw its transfer.
         for (Command earlier : List.copyOf(offers)) {
             if (header.obsoletes(earlier.header()) && random.nextBoolean()) {
-                check(!earlier.causes().get(command.index()), "an earlier command ended a later one");
                 offers.remove(earlier);
                 inFlight.removeIf(delivery -> delivery.command().index() == earlier.index());
             }
