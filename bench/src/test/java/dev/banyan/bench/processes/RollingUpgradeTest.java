@@ -25,14 +25,21 @@ class RollingUpgradeTest {
     Path directory;
 
     @Test
-    void filesAndTopicsGoOnWithoutLossWhileNodesAreUpgraded() throws Exception {
-        try (ProcessFleet fleet = new ProcessFleet(directory, NODES, "tree.fan-out = 2, link.threads = 1")) {
+    void filesTopicsAndReleasesGoOnWithoutLossWhileNodesAreUpgraded() throws Exception {
+        String settings = "tree.fan-out = 2, link.threads = 1, " + OldAndNewReleases.hookSettings(directory, NODES);
+        try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
             fleet.all().forEach(node -> node.install(System.getProperty("banyan.former") + "/*"));
             List<NodeProcess> nodes = fleet.startAll().all();
             int half = (NODES + 1) / 2;
+            OldAndNewReleases releases = new OldAndNewReleases(fleet, directory, nodes.get(NODES - 1), nodes.get(1));
+            releases.storeWithTheFormerBuild(CRAWLING);
             // The first source runs the former build, the second one this build.
             upgradeUnderLoad(fleet, nodes.get(NODES - 1), nodes.subList(0, half));
+            releases.assertThatWhatWasStoredIsWhole();
+            releases.releaseAndRollBackFromTheFormerBuild();
+            releases.releaseAndRollBackFromThisBuild();
             upgradeUnderLoad(fleet, nodes.get(1), nodes.subList(half, NODES));
+            releases.rollForwardByAnIdOfTheFormerBuild();
         }
     }
 
