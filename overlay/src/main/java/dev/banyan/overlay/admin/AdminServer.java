@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,8 @@ public final class AdminServer {
                 new AdminRoutes(system, settings, token, sessions, backend, new HostRule(settings.host(), address));
         return Http.get(system)
                 .newServerAt(address.getHostAddress(), settings.port())
-                .withSettings(HttpSettings.of(settings, system.settings().config()))
+                .withSettings(
+                        HttpSettings.of(settings, system.settings().config()).withSocketOptions(List.of(routes.gate())))
                 .bind(routes.sealed())
                 .thenApply(binding -> new AdminServer(binding, routes).endingWith(system))
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(

@@ -93,6 +93,24 @@ class AdminRefusalsTest {
     }
 
     @Test
+    void answersUnderAnyHostNameIfTheTokenIsValid() throws Exception {
+        assertThat(node.raw("GET /metrics HTTP/1.1", "Host: web1:7370", node.bearer(), "Connection: close"))
+                .startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void refusesAHugeBodyAsTooLarge() throws Exception {
+        assertThat(node.raw(
+                        "POST /v1/send HTTP/1.1",
+                        "Host: 127.0.0.1",
+                        node.bearer(),
+                        "Content-Length: 100000000",
+                        "Connection: close"))
+                .startsWith("HTTP/1.1 413 ")
+                .contains("banyan.admin.request-limit");
+    }
+
+    @Test
     void refusesARequestThatNamesTwoHostsOrNone() throws Exception {
         String two = node.raw("GET http://evil.example/health HTTP/1.1", "Host: 127.0.0.1", "Connection: close");
         assertThat(two).startsWith("HTTP/1.1 400 ");

@@ -9,8 +9,11 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.security.TestAuthority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,9 +69,32 @@ class IdleConnectionsTest {
         }
     }
 
+    @Test
+    void theAdminPortClosesThemAndKeepsAnAuthenticatedConnection() throws Exception {
+        OverlaySettings settings = Nodes.settings("a").with("banyan.state-directory", directory);
+        try (StandaloneNode node = StandaloneNode.start(settings)) {
+            String address =
+                    Files.readString(directory.resolve("admin.address")).strip();
+            String request = "GET /v1/limits HTTP/1.1\r\nHost: web-1\r\nAuthorization: Bearer "
+                    + Files.readString(directory.resolve("admin.token")).strip() + "\r\n\r\n";
+            flood(address, 1, request.getBytes(StandardCharsets.US_ASCII));
+            SocketChannel known = sockets.get(0);
+            await().until(() -> known.read(ByteBuffer.allocate(1)) > 0);
+
+            flood(address, FLOOD, "GET /health HT".getBytes(StandardCharsets.US_ASCII));
+
+            await().until(() -> openCount() == PendingConnections.LIMIT + 1);
+            assertThat(isOpen(known)).isTrue();
+            assertThat(URI.create("http://" + address + "/health")
+                            .toURL()
+                            .openConnection()
+                            .getHeaderField(0))
+                    .startsWith("HTTP/1.1 ");
+        }
+    }
+
     private static UnaryOperator<OverlaySettings> with(Map<String, Object> security) {
-        return settings ->
-                OverlaySettings.of(settings.with("banyan.security", security).config());
+        return settings -> Nodes.secured(settings, security);
     }
 
     private void flood(String address, int count, byte[] firstBytes) throws IOException {

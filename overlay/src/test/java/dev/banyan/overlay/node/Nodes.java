@@ -65,6 +65,11 @@ final class Nodes implements AutoCloseable {
                 .with("banyan.tree.attach.leave-timeout", SOON);
     }
 
+    /** With these keys of {@code banyan.security}. */
+    static OverlaySettings secured(OverlaySettings settings, Map<String, Object> security) {
+        return OverlaySettings.of(settings.with("banyan.security", security).config());
+    }
+
     /** Starts a node; with the given changes to its settings. */
     Overlay start(String name, UnaryOperator<OverlaySettings> with) {
         OverlaySettings settings = settings(name);
