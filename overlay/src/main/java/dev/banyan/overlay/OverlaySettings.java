@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.tree.config.ApplicationLoader;
+import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,7 +12,8 @@ import java.util.List;
  * Settings of a node: a configuration in which every key of {@code banyan} has its default from reference.conf. Immutable. Values, and
  * keys of {@code banyan} that are no settings, are refused by {@link Overlay#start}.
  *
- * @param config the whole configuration, Pekko's part included
+ * @param config the whole configuration. Its section {@code pekko} is the application's and does not apply to the node, except for keys
+ *     set by {@link #with}; {@code banyan.pekko} configures the node's own Pekko
  */
 public record OverlaySettings(Config config) {
     /** What {@code application.conf}, system properties and the defaults say. Any thread, whatever its class loader. */
@@ -48,13 +50,13 @@ public record OverlaySettings(Config config) {
     /**
      * With another value for a key.
      *
-     * @param value a number, a text, a boolean, a {@link Duration} below 292 years, or a list or map of numbers, texts and
-     *     booleans
+     * @param value a string, number, boolean, enum constant, {@link Duration} below 292 years, {@link java.nio.file.Path}, {@link
+     *     java.io.File}, {@link java.net.URI}, {@link java.net.InetAddress} or {@link java.net.InetSocketAddress}; or a collection, array or
+     *     map of these
+     * @throws com.typesafe.config.ConfigException if the value is of another type
      */
     public OverlaySettings with(String key, Object value) {
-        // Typesafe would keep the bare number of milliseconds, and settings want their units.
-        Object written = value instanceof Duration duration ? duration.toNanos() + "ns" : value;
-        return new OverlaySettings(
-                config.withValue(key, ConfigValueFactory.fromAnyRef(written, "set by the application")));
+        return new OverlaySettings(config.withValue(
+                key, ConfigValueFactory.fromAnyRef(SettingValues.convert(key, value), Section.SET_BY_APPLICATION)));
     }
 }

@@ -1,14 +1,31 @@
 package dev.banyan.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.typesafe.config.ConfigException;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class OverlaySettingsTest {
     private final ClassLoader own = OverlaySettings.class.getClassLoader();
@@ -21,6 +38,35 @@ class OverlaySettingsTest {
     private static String clusterSeenBy(ClassLoader ofThread) {
         Thread.currentThread().setContextClassLoader(ofThread);
         return OverlaySettings.load().config().getString("banyan.cluster");
+    }
+
+    static Stream<Arguments> values() {
+        return Stream.of(
+                arguments(Path.of("/srv/a b"), "/srv/a b"),
+                arguments(new File("in"), "in"),
+                arguments(URI.create("http://127.0.0.1:4318"), "http://127.0.0.1:4318"),
+                arguments(InetAddress.getLoopbackAddress(), "127.0.0.1"),
+                arguments(List.of(InetSocketAddress.createUnresolved("fd00::7", 7350)), List.of("[fd00::7]:7350")),
+                arguments(new Object[] {Path.of("/bin/deploy"), 1}, List.of("/bin/deploy", 1)),
+                arguments(Map.of(5001, Duration.ofNanos(5)), Map.of("5001", "5ns")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("values")
+    void takeOrdinaryJavaValues(Object value, Object expected) {
+        assertThat(OverlaySettings.load().with("key", value).config().getAnyRef("key"))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void nameTheKeyOfAValueThatCannotBeASetting() {
+        List<Object> endless = new ArrayList<>();
+        endless.add(endless);
+        for (Object value : List.of(new Object(), Optional.empty(), ChronoUnit.FOREVER.getDuration(), endless)) {
+            assertThatThrownBy(() -> OverlaySettings.load().with("banyan.name", value))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageStartingWith("banyan.name: ");
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.banyan.overlay.Metric;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -166,5 +167,10 @@ public final class NodeMetrics {
                 "When certificates end, in seconds since the Unix epoch: that of the node, and that of the authority that issued it.",
                 "of",
                 resources.certificateEnds());
+        all.gauges(
+                "banyan_certificate_start_timestamp_seconds",
+                "When the same certificates became valid, in seconds since the Unix epoch.",
+                "of",
+                Objects.requireNonNullElseGet(resources.certificateStarts(), TreeMap::new));
     }
 }

@@ -127,6 +127,7 @@ public record NodeStatus(
      * @param loopStallSeconds all of that together
      * @param certificateEnds when certificates end, in seconds since 1970: that of the node ({@code node}) and that of the authority that
      *     issued it ({@code authority}); empty without certificates
+     * @param certificateStarts when the same certificates became valid; null from a node that does not report it
      */
     public record Resources(
             List<Disk> disks,
@@ -135,7 +136,8 @@ public record NodeStatus(
             long bufferLimitBytes,
             long loopStalls,
             double loopStallSeconds,
-            SortedMap<String, Long> certificateEnds) {
+            SortedMap<String, Long> certificateEnds,
+            @Nullable SortedMap<String, Long> certificateStarts) {
         public Resources {
             disks = List.copyOf(disks);
         }

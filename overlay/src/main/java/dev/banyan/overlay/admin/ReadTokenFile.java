@@ -42,10 +42,10 @@ final class ReadTokenFile {
             }
             token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
         } catch (IOException e) {
-            throw section.bad(key, "must name a file with a token; " + why(file, e));
+            throw section.unavailable(key, "must name a file with a token; " + why(file, e));
         }
         if (!FORM.matcher(token).matches() || token.length() < LENGTH_MIN) {
-            throw section.bad(
+            throw section.unavailable(
                     key,
                     "must name a file with a token of at least " + LENGTH_MIN
                             + " letters, digits or any of -._~+/ in one line; " + file

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.admin;
 
+import dev.banyan.tree.config.Names;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** The part of a path that names a transfer: source, incarnation and number. */
 final class TransferPath {
-    private static final Pattern SOURCE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,18}");
     private static final int LONG_BITS = 63;
 
@@ -14,7 +14,7 @@ final class TransferPath {
 
     /** @param parts decoded segments of the path, three */
     static String id(List<String> parts) {
-        if (!SOURCE.matcher(parts.get(0)).matches()) {
+        if (!Names.NODE.matcher(parts.get(0)).matches()) {
             throw new BadRequestException(
                     "the source of a transfer must be a node's name, was " + BadRequestException.quoted(parts.get(0)));
         }

@@ -59,7 +59,7 @@ public final class CaCommand {
                             defaultValue = "3650",
                             description = "How long it is valid (default: ${DEFAULT-VALUE}).")
                     int days) {
-        requireName("--cluster", cluster);
+        requireName("--cluster", cluster, NodeConfig.isName(cluster), "");
         Instant end;
         try {
             end = new AuthorityDirectory(directory).create(cluster, lifetime(days), Instant.now());
@@ -108,7 +108,8 @@ public final class CaCommand {
                     @Nullable
                     List<Path> others,
             @Option(names = "--replace", description = "Replace files that are there already.") boolean replace) {
-        requireName("NODE", node);
+        requireName(
+                "NODE", node, NodeConfig.isNodeName(node), ", or a fully qualified host name of up to 128 characters");
         Path target = into == null ? directory.resolve(node) : into;
         AuthorityDirectory.Issued issued;
         try {
@@ -140,11 +141,11 @@ public final class CaCommand {
         return ConfigUtil.quoteString(file.toAbsolutePath().normalize().toString());
     }
 
-    private static void requireName(String what, String name) {
-        if (!NodeConfig.isName(name)) {
+    private static void requireName(String what, String name, boolean valid, String alternative) {
+        if (!valid) {
             throw new CommandFailedException(
-                    what + " must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was '" + name
-                            + "'",
+                    what + " must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit" + alternative
+                            + ", was '" + name + "'",
                     ExitCode.USAGE);
         }
     }

@@ -3,6 +3,7 @@ package dev.banyan.overlay.cli;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.NodeProcess;
+import dev.banyan.tree.config.UnavailableSettingException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,8 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private NodeRunner.Running started(OverlaySettings settings, NodeProcess process) {
         try {
             return runner.start(settings, process);
-        } catch (OverlayException e) {
+        } catch (OverlayException | UnavailableSettingException e) {
+            // Not exit code 2, after which systemd would not start the node again.
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.cli;
 
+import dev.banyan.tree.config.Names;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads the id of a transfer, which becomes a part of a path. */
 final class TransferArgument implements ITypeConverter<String> {
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]+/[0-9]+/[0-9]+");
+    private static final Pattern FORM = Pattern.compile(Names.NODE + "/[0-9]+/[0-9]+");
 
     @Override
     public String convert(String text) {

@@ -50,7 +50,7 @@ final class HookProcess {
             process = builder.start();
             process.getOutputStream().close();
         } catch (IOException e) {
-            return Optional.of(HookRun.failed("the hook cannot be started: " + e.getMessage(), List.of()));
+            return Optional.of(HookRun.failed("the hook cannot be started: " + e.getMessage() + advice(e), List.of()));
         }
         long startedNanos = System.nanoTime();
         try (InputStream written = process.getInputStream()) {
@@ -82,6 +82,13 @@ final class HookProcess {
             end(process);
             return Optional.empty();
         }
+    }
+
+    /** The JVM starts programs through a helper in its installation, which refuses to work for another version of Java. */
+    private static String advice(IOException failure) {
+        return String.valueOf(failure.getMessage()).contains("spawn")
+                ? "; if Java was updated while the node was running, restart the node"
+                : "";
     }
 
     /** Never waits: a program that the hook has left behind may hold the other end open. */

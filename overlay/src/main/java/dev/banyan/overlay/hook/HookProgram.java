@@ -28,7 +28,7 @@ public final class HookProgram {
         if (!settings.command().isEmpty()) {
             String name = settings.command().get(0);
             whyNot(name).ifPresent(why -> {
-                throw receive.bad(
+                throw receive.unavailable(
                         KEY, "must begin with a program that this user can start, was '" + name + "': " + why);
             });
         }

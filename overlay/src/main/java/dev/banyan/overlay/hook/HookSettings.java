@@ -1,9 +1,9 @@
 package dev.banyan.overlay.hook;
 
+import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Settings of {@code banyan.receive}.
@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
  * @param timeout longest time that it may run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
-
     public HookSettings {
         command = List.copyOf(command);
         from = List.copyOf(from);
@@ -28,7 +26,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         }
         List<String> from = receive.texts("hook-from");
         for (String name : from) {
-            if (!NAME.matcher(name).matches()) {
+            if (!Names.NODE.matcher(name).matches()) {
                 throw receive.bad("hook-from", "must be names of nodes, such as [\"build-1\"], one was '" + name + "'");
             }
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership;
 
+import dev.banyan.tree.config.Names;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,8 +12,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * a {@link NodeId} can write to it, and a listing of actors is a listing of nodes.
  */
 public final class GroupAddress {
-    /** What a node or group name may look like; 1 to 64 characters. */
-    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
+    /** What a cluster or group name may look like; 1 to 64 characters. */
+    public static final Pattern NAME = Names.SIMPLE;
 
     private static final String PREFIX = "tree";
     private static final String DESCRIBER = "describer";
@@ -30,6 +31,7 @@ public final class GroupAddress {
         return actorName(DESCRIBER, group, node);
     }
 
+    /** The name of the node is last, because it may contain dots. */
     private static String actorName(String prefix, String group, NodeId node) {
         return prefix + "." + group + "." + node.incarnation() + "." + node.name();
     }

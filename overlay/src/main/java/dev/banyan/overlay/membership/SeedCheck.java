@@ -4,6 +4,7 @@ import dev.banyan.overlay.membership.core.ClusterSize;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -31,6 +33,9 @@ public final class SeedCheck {
 
     private static final Duration HAIL_EVERY = Duration.ofMillis(250);
 
+    /** After this many unanswered hails the certificates are checked. */
+    private static final int PROBE_TURN = 4;
+
     /** What became of it. */
     public enum Outcome {
         /** A node of this cluster answers. */
@@ -43,6 +48,8 @@ public final class SeedCheck {
         DROPPED,
         /** The node there can never take this one in; the detail says why. */
         UNFIT,
+        /** One of the two nodes rejects the certificate of the other; the detail says which. */
+        DISTRUSTED,
         /** Somebody listens and does not answer a node of this cluster. */
         MUTE
     }
@@ -76,10 +83,14 @@ public final class SeedCheck {
      * @param system of the node's cluster, and in none
      * @param self where the others reach that system
      * @param places {@code host:port} each; those behind the first 16 are left out
-     * @param encrypted whether this node speaks TLS
+     * @param tls performs a handshake over a socket, closes it, and says why a certificate is rejected; empty if this node does not use TLS
      */
     public static List<Seen> look(
-            ControlSystem system, String self, List<String> places, boolean encrypted, InstantSource clock) {
+            ControlSystem system,
+            String self,
+            List<String> places,
+            Optional<Function<Socket, Optional<String>>> tls,
+            InstantSource clock) {
         List<String> looked = places.stream().limit(PLACES_MAX).toList();
         SeedCheck check = new SeedCheck(system, self, clock);
         ActorRef<Membership.Command> ear = system.spawn(
@@ -94,7 +105,7 @@ public final class SeedCheck {
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, looked.size()));
         try {
             List<CompletableFuture<Seen>> all = looked.stream()
-                    .map(place -> CompletableFuture.supplyAsync(() -> check.look(place, ear, encrypted), threads))
+                    .map(place -> CompletableFuture.supplyAsync(() -> check.look(place, ear, tls), threads))
                     .toList();
             List<Seen> seen = new ArrayList<>();
             all.forEach(one -> seen.add(one.join()));
@@ -118,12 +129,13 @@ public final class SeedCheck {
                         answer.clockMillis().map(there -> Duration.ofMillis(there - clock.millis()))));
     }
 
-    private Seen look(String place, ActorRef<Membership.Command> ear, boolean encrypted) {
+    private Seen look(
+            String place, ActorRef<Membership.Command> ear, Optional<Function<Socket, Optional<String>>> tls) {
         Optional<Seen> noWay = noWayTo(place);
         if (noWay.isPresent()) {
             return noWay.get();
         }
-        Optional<String> obstacle = ControlPort.obstacle(place, encrypted);
+        Optional<String> obstacle = ControlPort.obstacle(place, tls.isPresent());
         if (obstacle.isPresent()) {
             return Seen.of(place, Outcome.UNFIT, obstacle.get());
         }
@@ -135,9 +147,20 @@ public final class SeedCheck {
         long turns = PATIENCE.dividedBy(HAIL_EVERY);
         for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
             there.tell(hail);
+            Optional<String> distrust =
+                    turn == PROBE_TURN ? tls.flatMap(handshake -> distrustAt(place, handshake)) : Optional.empty();
+            distrust.ifPresent(why -> answers.putIfAbsent(place, Seen.of(place, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(HAIL_EVERY.toNanos());
         }
         return answers.getOrDefault(place, Seen.of(place, Outcome.MUTE, ""));
+    }
+
+    private static Optional<String> distrustAt(String place, Function<Socket, Optional<String>> handshake) {
+        try {
+            return handshake.apply(ControlPort.connect(place));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Seen> noWayTo(String place) {

@@ -37,6 +37,11 @@ final class ClusterCheck {
         this.settings = settings;
         this.machine = machine;
         this.isMember = running.filter(status -> status.membership().state().equals("MEMBER"))
+                // A node that is cut off is a member too: of a cluster of its own.
+                .filter(status -> status.membership().members().stream()
+                                .filter(member -> member.reachable())
+                                .count()
+                        > 1)
                 .isPresent();
         this.own = settings.control().advertised(settings.control().port());
     }
@@ -58,7 +63,9 @@ final class ClusterCheck {
             for (Seen one : seen) {
                 // Whoever is a seed itself founds the cluster if no other runs yet.
                 boolean mayWait = isMember || answered || isSeed && one.outcome() == Outcome.NOBODY;
-                text(one).ifPresent(text -> findings.add(new Finding(SEEDS, !mayWait, text)));
+                text(one)
+                        .ifPresent(text -> findings.add(
+                                new Finding(SEEDS, !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
             }
             clocks(seen);
         } catch (OverlayException e) {
@@ -146,7 +153,8 @@ final class ClusterCheck {
             ControlPlane control =
                     ControlPlane.start(NodeSettings.from(banyan), tls, PekkoConfig.light(listening.config()));
             try {
-                return SeedCheck.look(control.current(), control.address(), places, tls.isPresent(), machine::now);
+                return SeedCheck.look(
+                        control.current(), control.address(), places, tls.map(own -> own::distrust), machine::now);
             } finally {
                 control.beginStop();
                 control.terminate(END_TIME);
@@ -172,6 +180,9 @@ final class ClusterCheck {
                         + " get no answer: a firewall drops them, or the machine is off; let TCP to port " + port
                         + " pass between the nodes");
             case UNFIT -> Optional.of("the seed " + seed + " cannot take this node in: " + seen.detail());
+            case DISTRUSTED ->
+                Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
+                        + "; give both nodes certificates of the same CA");
             case MUTE ->
                 Optional.of("the seed " + seed + " takes connections and does not answer; compare the address and"
                         + " banyan.cluster ('" + settings.cluster()

@@ -52,6 +52,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.Logging;
+import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,13 +129,19 @@ final class ControlPlane {
                     });
             return new ControlSystem(system);
         } catch (RuntimeException e) {
-            throw new OverlayException(
-                    "node " + settings.name() + " cannot start its control channel on "
-                            + settings.control().requested() + " (banyan.control.host, banyan.control.port): "
-                            + ClassUtil.getRootCause(e).getMessage()
-                            + "; choose another address or port, or 0 for any free port",
-                    e);
+            throw new OverlayException("node " + settings.name() + " cannot start " + whyNotStarted(e), e);
         }
+    }
+
+    private String whyNotStarted(RuntimeException failure) {
+        String cause = ClassUtil.getRootCause(failure).getMessage();
+        return failure instanceof RemoteTransportException
+                ? "its control channel on " + settings.control().requested()
+                        + " (banyan.control.host, banyan.control.port): " + cause
+                        + "; choose another address or port, or 0 for any free port"
+                : "its ActorSystem: " + cause
+                        + "; check banyan.pekko, and that all Pekko modules on the class path have"
+                        + " the version that Banyan depends on";
     }
 
     /** The ActorSystem that carries the node now; at times about to end. */

@@ -76,7 +76,7 @@ final class Exposure {
         try {
             address = InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            throw channel.bad(
+            throw channel.unavailable(
                     "host",
                     "must be an address of this machine or a name that resolves to one, was '" + host
                             + "', which does not resolve; check its spelling or use the address");

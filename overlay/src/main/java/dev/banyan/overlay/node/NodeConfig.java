@@ -12,6 +12,7 @@ import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.KnownKeys;
+import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
@@ -77,7 +78,7 @@ public final class NodeConfig {
             KnownKeys known = new KnownKeys(allKeys(), ROOT, FREE_FORM);
             known.check(parsed.resolveWith(settings.config()));
             known.check(asked.resolveWith(settings.config()));
-            return settings;
+            return PekkoConfig.standalone(settings);
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} for what may be missing", e);
         }
@@ -138,8 +139,8 @@ public final class NodeConfig {
         refuseUnreadable(file);
         try {
             // Typesafe looks for includes beside a file only where its path has a directory.
-            return ConfigFactory.parseFile(
-                    file.toAbsolutePath().toFile(),
+            return ConfigText.parse(
+                    file.toAbsolutePath(),
                     ConfigParseOptions.defaults()
                             .setSyntax(ConfigSyntax.CONF)
                             .setAllowMissing(false)
@@ -198,7 +199,12 @@ public final class NodeConfig {
                 + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ");
     }
 
-    /** Whether a node, a cluster or a group can have this name. */
+    /** Whether a node can have this name. */
+    public static boolean isNodeName(String name) {
+        return Names.NODE.matcher(name).matches();
+    }
+
+    /** Whether a cluster or a group can have this name. */
     public static boolean isName(String name) {
         return GroupAddress.NAME.matcher(name).matches();
     }

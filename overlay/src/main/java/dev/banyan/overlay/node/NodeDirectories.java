@@ -21,7 +21,11 @@ final class NodeDirectories {
     /** @param isPrivate whether only the node's user may look into it */
     private record Directory(Section section, String key, Path path, boolean isPrivate) {
         ConfigException unusable(String why) {
-            return section.bad(key, "must be a directory that this user can write, was '" + path + "': " + why);
+            return section.unavailable(key, reason(why));
+        }
+
+        String reason(String why) {
+            return "must be a directory that this user can write, was '" + path + "': " + why;
         }
     }
 
@@ -57,7 +61,8 @@ final class NodeDirectories {
         if (own.isPresent()
                 && receive.isPresent()
                 && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
-            throw receive.get().unusable("it is " + key + " too; choose another one");
+            Directory wrong = receive.get();
+            throw wrong.section().bad(wrong.key(), wrong.reason("it is " + key + " too; choose another one"));
         }
     }
 

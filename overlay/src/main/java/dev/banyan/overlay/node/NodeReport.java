@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Tells how a node stands. Any thread. */
 final class NodeReport {
@@ -163,10 +164,10 @@ final class NodeReport {
 
     private NodeStatus.Resources resources(List<NodeStatus.Disk> space) {
         LoopStalls stalls = node.linkCounters().stalls();
-        SortedMap<String, Long> certificates = new TreeMap<>();
+        SortedMap<String, Expiry> certificates = new TreeMap<>();
         node.tls().map(NodeTls::ends).ifPresent(ends -> {
-            certificates.put("node", ends.own().getEpochSecond());
-            ends.authority().ifPresent(end -> certificates.put("authority", end.getEpochSecond()));
+            certificates.put("node", ends.own());
+            ends.authority().ifPresent(end -> certificates.put("authority", end));
         });
         return new NodeStatus.Resources(
                 space,
@@ -175,7 +176,15 @@ final class NodeReport {
                 PlatformDependent.maxDirectMemory(),
                 stalls.count(),
                 stalls.nanos() / NANOS,
-                certificates);
+                epochSeconds(certificates, Expiry::at),
+                epochSeconds(certificates, Expiry::since));
+    }
+
+    private static SortedMap<String, Long> epochSeconds(
+            SortedMap<String, Expiry> certificates, Function<Expiry, Instant> time) {
+        SortedMap<String, Long> seconds = new TreeMap<>();
+        certificates.forEach((of, expiry) -> seconds.put(of, time.apply(expiry).getEpochSecond()));
+        return seconds;
     }
 
     private static NodeStatus.Pauses pauses(RunningClock.Pauses pauses) {

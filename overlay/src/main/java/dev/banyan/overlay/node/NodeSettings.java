@@ -16,6 +16,7 @@ import dev.banyan.overlay.membership.core.MembershipSettings;
 import dev.banyan.overlay.mirror.MirrorSettings;
 import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ record NodeSettings(
     static NodeSettings from(Section banyan) {
         Section bulk = banyan.section("bulk");
         NodeSettings settings = new NodeSettings(
-                name(banyan, "name"),
+                nodeName(banyan),
                 name(banyan, "cluster"),
                 name(banyan, "group"),
                 banyan.optionalPath("state-directory"),
@@ -102,6 +103,17 @@ record NodeSettings(
                     "must be a directory for a node with banyan.receive.hook, was '': the node notes there which hooks have not run yet");
         }
         return settings;
+    }
+
+    private static String nodeName(Section banyan) {
+        String name = banyan.optionalText("name");
+        if (!Names.NODE.matcher(name).matches()) {
+            throw banyan.bad(
+                    "name",
+                    "must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, or a fully qualified host name of up to 128 characters, was '"
+                            + name + "'");
+        }
+        return name;
     }
 
     private static String name(Section banyan, String key) {

@@ -2,18 +2,32 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.admin.BuildVersion;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.VersionCheck;
+import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.WireVersions;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of a node's ActorSystem: what Banyan needs of Pekko over what the application and Pekko say. */
+/** The configuration of a node's ActorSystem: what Banyan needs of Pekko over Pekko's defaults, isolated from the application's. */
 final class PekkoConfig {
+    /** Pekko's defaults, whatever the reference.conf of another library says; and the JVM belongs to the application. */
+    private static final Config ISOLATION = ConfigFactory.parseString("""
+            pekko {
+              jvm-exit-on-fatal-error = off
+              extensions = []
+              actor.typed.extensions = []
+              cluster.seed-nodes = []
+              cluster.min-nr-of-members = 1
+            }
+            """);
+
     private PekkoConfig() {}
 
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
@@ -59,7 +73,39 @@ final class PekkoConfig {
                                 : ConfigFactory.empty())
                 .withFallback(light)
                 .withFallback(base)
-                .withFallback(config)
+                .withFallback(setInCode(config))
+                .withFallback(config.withOnlyPath("banyan"))
+                .withFallback(ISOLATION)
+                .withFallback(defaults())
+                .resolve();
+    }
+
+    /** A standalone node owns its JVM: system properties are meant for it, and after a fatal error it exits, to be restarted. */
+    static OverlaySettings standalone(OverlaySettings settings) {
+        OverlaySettings own = settings.with("pekko.jvm-exit-on-fatal-error", true);
+        for (Map.Entry<String, ConfigValue> property :
+                ConfigFactory.systemProperties().withOnlyPath("pekko").entrySet()) {
+            own = own.with(property.getKey(), property.getValue().unwrapped());
+        }
+        return own;
+    }
+
+    /** A key of Pekko that is set by {@link OverlaySettings#with} can only be meant for this node. */
+    private static Config setInCode(Config config) {
+        Config meant = ConfigFactory.empty();
+        for (Map.Entry<String, ConfigValue> entry : config.withOnlyPath("pekko").entrySet()) {
+            if (entry.getValue().origin().description().equals(Section.SET_BY_APPLICATION)) {
+                meant = meant.withValue(entry.getKey(), entry.getValue());
+            }
+        }
+        return meant;
+    }
+
+    /** Unlike {@link ConfigFactory#defaultReference}, without Pekko's keys among the system properties. */
+    private static Config defaults() {
+        return ConfigFactory.systemProperties()
+                .withoutPath("pekko")
+                .withFallback(ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.find()))
                 .resolve();
     }
 }

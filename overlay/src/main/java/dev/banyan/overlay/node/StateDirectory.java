@@ -5,6 +5,7 @@ import dev.banyan.overlay.group.DataAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,18 +23,14 @@ import org.slf4j.LoggerFactory;
 final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int TEXT_MAX = 64;
-    /**
-     * Begins the name of a system property for each directory that a node of this JVM has. A second class loader has static fields of its
-     * own, and would give up the lock by closing the file.
-     */
-    private static final String TAKEN = "dev.banyan.state-directory.taken.";
-
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
     private final Path directory;
+    private final FileChannel guard;
     private final FileChannel lockFile;
 
-    private StateDirectory(Path directory, FileChannel lockFile) {
+    private StateDirectory(Path directory, FileChannel guard, FileChannel lockFile) {
+        this.guard = guard;
         this.directory = directory;
         this.lockFile = lockFile;
     }
@@ -46,17 +43,39 @@ final class StateDirectory implements AutoCloseable {
      */
     static StateDirectory take(Path directory, String node) {
         Path real = real(directory);
-        String holder = Long.toString(ProcessHandle.current().pid());
-        if (System.getProperties().putIfAbsent(TAKEN + real, holder) != null) {
-            // Not even opened: closing it again would give up the lock that this process holds.
-            throw taken(directory, node, holder);
-        }
+        FileChannel guard = guard(directory, node);
         try {
-            return new StateDirectory(real, locked(directory, node));
+            return new StateDirectory(real, guard, locked(directory, node));
         } catch (RuntimeException e) {
-            System.clearProperty(TAKEN + real);
+            release(guard, directory);
             throw e;
         }
+    }
+
+    /**
+     * Excludes other nodes of this JVM, whatever their class loader, before they open the lock file: closing any descriptor of a file
+     * releases the lock that the process holds on it. The JVM's own table of locks is not affected by that. The guard is a shared lock,
+     * so it does not concern other processes.
+     */
+    private static FileChannel guard(Path directory, String node) {
+        Path file = directory.resolve("lock.jvm");
+        try {
+            FileChannel channel = open(file);
+            try {
+                channel.tryLock(0, Long.MAX_VALUE, true);
+                return channel;
+            } catch (OverlappingFileLockException e) {
+                channel.close();
+                throw taken(
+                        directory, node, Long.toString(ProcessHandle.current().pid()));
+            }
+        } catch (IOException e) {
+            throw cannot("lock", file, e);
+        }
+    }
+
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     /** Several paths may lead to one directory. */
@@ -71,8 +90,7 @@ final class StateDirectory implements AutoCloseable {
     private static FileChannel locked(Path directory, String node) {
         Path file = directory.resolve("lock");
         try {
-            FileChannel channel = FileChannel.open(
-                    file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            FileChannel channel = open(file);
             if (channel.tryLock() == null) {
                 String holder = read(channel);
                 channel.close();
@@ -194,8 +212,15 @@ final class StateDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            lockFile.close();
-            System.clearProperty(TAKEN + directory);
+            release(lockFile, directory);
+        } finally {
+            release(guard, directory);
+        }
+    }
+
+    private static void release(FileChannel lock, Path directory) {
+        try {
+            lock.close();
         } catch (IOException e) {
             throw cannot("release the lock of", directory, e);
         }

@@ -12,6 +12,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -45,6 +46,11 @@ record Authority(PrivateKey key, X509Certificate certificate) {
     private static final String CURVE = "secp256r1";
     private static final int SERIAL_BITS = 127;
     private static final int MARK_BITS = 32;
+    /** RFC 5280, ub-common-name. */
+    private static final int COMMON_NAME_MAX = 64;
+
+    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+    private static final Pattern DNS_NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
 
     /**
      * What an authority has issued to a node.
@@ -60,7 +66,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
      */
     static Authority create(String cluster, Duration lifetime, Instant now) {
         SecureRandom random = new SecureRandom();
-        X500Name name = name(cluster + " authority " + new BigInteger(MARK_BITS, random).toString(16));
+        X500Name name = name(cluster, " authority " + new BigInteger(MARK_BITS, random).toString(16));
         KeyPair keys = keys();
         try {
             X509v3CertificateBuilder builder = begin(name, name, keys.getPublic(), now, now.plus(lifetime), random)
@@ -75,7 +81,8 @@ record Authority(PrivateKey key, X509Certificate certificate) {
     /**
      * A key and a certificate for a node, as server and client. It does not outlive that of the authority.
      *
-     * @param node its name, which the certificate bears as a name of type DNS
+     * @param node its name, which the certificate bears as a name of type DNS; a name that is not valid in the DNS, such as one with
+     *     an underscore, is only the common name
      */
     Issued issue(String node, Duration lifetime, Instant now) {
         Instant end = now.plus(lifetime);
@@ -86,7 +93,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
             X500Name issuer = new JcaX509CertificateHolder(certificate).getSubject();
             X509v3CertificateBuilder builder = begin(
                             issuer,
-                            name(node),
+                            name(node, ""),
                             keys.getPublic(),
                             now,
                             end.isBefore(ownEnd) ? end : ownEnd,
@@ -97,13 +104,15 @@ record Authority(PrivateKey key, X509Certificate certificate) {
                         KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
                     }))
                     .addExtension(
-                            Extension.subjectAlternativeName,
-                            false,
-                            new GeneralNames(new GeneralName(GeneralName.dNSName, node)))
-                    .addExtension(
                             Extension.authorityKeyIdentifier,
                             false,
                             identifiers.createAuthorityKeyIdentifier(certificate.getPublicKey()));
+            if (DNS_NAME.matcher(node).matches() || node.length() > COMMON_NAME_MAX) {
+                builder.addExtension(
+                        Extension.subjectAlternativeName,
+                        false,
+                        new GeneralNames(new GeneralName(GeneralName.dNSName, node)));
+            }
             return new Issued(keys.getPrivate(), signed(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
             throw new IllegalStateException("this JVM cannot make certificates", e);
@@ -134,7 +143,9 @@ record Authority(PrivateKey key, X509Certificate certificate) {
                 .getCertificate(builder.build(new JcaContentSignerBuilder(signature).build(key)));
     }
 
-    private static X500Name name(String commonName) {
+    /** Shortens the stem if the common name would be too long. */
+    private static X500Name name(String stem, String suffix) {
+        String commonName = stem.substring(0, Math.min(stem.length(), COMMON_NAME_MAX - suffix.length())) + suffix;
         return new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.CN, commonName)
                 .build();

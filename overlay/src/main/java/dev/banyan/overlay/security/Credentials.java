@@ -14,13 +14,9 @@ import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPublicKey;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import javax.security.auth.x500.X500Principal;
 
 /** By what a node proves who it is, as read from its files. */
 final class Credentials {
@@ -47,12 +43,12 @@ final class Credentials {
         this.trusted = trusted.toArray(X509Certificate[]::new);
     }
 
-    /** @throws ConfigException that names the key of the file that cannot be read or is something else */
+    /** @throws ConfigException naming the file that is missing or wrong; it counts as unavailable, since an agent may be writing it */
     static Credentials read(Section security, SecuritySettings.Files files) {
         List<X509Certificate> own = certificates(security, "certificate", files.certificate());
         PrivateKey key = key(security, files.key());
         List<X509Certificate> chain = CertificateChain.of(key, own)
-                .orElseThrow(() -> security.bad(
+                .orElseThrow(() -> security.unavailable(
                         "key",
                         "must hold the private key of the certificate '" + files.certificate() + "', was '"
                                 + files.key()
@@ -72,7 +68,7 @@ final class Credentials {
         } catch (IOException e) {
             reason = e.getMessage();
         }
-        throw security.bad(key, "must hold certificates in PEM, was '" + file + "': " + reason);
+        throw security.unavailable(key, "must hold certificates in PEM, was '" + file + "': " + reason);
     }
 
     private static PrivateKey key(Section security, Path file) {
@@ -80,14 +76,14 @@ final class Credentials {
         try {
             return PemFile.read(file).key();
         } catch (IOException e) {
-            throw security.bad(
+            throw security.unavailable(
                     "key", "must hold a private key in PEM without a password, was '" + file + "': " + e.getMessage());
         }
     }
 
     private static void readable(Section security, String key, Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw security.bad(key, "must be a PEM file that this user can read, was '" + file + "'");
+            throw security.unavailable(key, "must be a PEM file that this user can read, was '" + file + "'");
         }
     }
 
@@ -100,26 +96,8 @@ final class Credentials {
                 .noneMatch(certificate -> certificate.getPublicKey() instanceof EdECPublicKey);
     }
 
-    Expiry expiry() {
-        return Expiry.of(List.of(chain), List.of(trusted));
-    }
-
-    /** When the first of this node's certificates ends. */
-    Instant ownEnd() {
-        return Stream.of(chain)
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
-    /** When the authority ends that issued them; empty if that cannot be told from names. */
-    Optional<Instant> authorityEnd() {
-        X500Principal issuer = chain[chain.length - 1].getIssuerX500Principal();
-        return Stream.of(trusted)
-                .filter(authority -> authority.getSubjectX500Principal().equals(issuer))
-                .map(authority -> authority.getNotAfter().toInstant())
-                // Of one that was renewed under its name the newer one counts.
-                .max(Comparator.naturalOrder());
+    NodeTls.Ends ends() {
+        return Expiry.ends(List.of(chain), List.of(trusted));
     }
 
     TlsContexts contexts(SslProvider provider) {

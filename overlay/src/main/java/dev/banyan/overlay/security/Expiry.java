@@ -1,13 +1,14 @@
 package dev.banyan.overlay.security;
 
 import dev.banyan.tree.config.Section;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * When a node's credentials cease to be valid: with the first of its certificate, those behind it and the authority that they lead to.
@@ -31,22 +32,40 @@ public record Expiry(String subject, Instant since, Instant at) {
     public static Optional<Expiry> of(Section security) {
         return SecuritySettings.from(security)
                 .credentials()
-                .map(files -> Credentials.read(security, files).expiry());
+                .map(files -> Credentials.read(security, files).ends().first());
     }
 
-    static Expiry of(List<X509Certificate> chain, List<X509Certificate> trusted) {
-        X509Certificate last = chain.get(chain.size() - 1);
-        return Stream.concat(
-                        chain.stream(),
-                        trusted.stream()
-                                .filter(authority ->
-                                        authority.getSubjectX500Principal().equals(last.getIssuerX500Principal())))
-                .min(Comparator.comparing(X509Certificate::getNotAfter))
-                .map(first -> new Expiry(
-                        first.getSubjectX500Principal().getName(),
-                        first.getNotBefore().toInstant(),
-                        first.getNotAfter().toInstant()))
-                .orElseThrow();
+    /** A CA may have been renewed under its name and key. Then its latest trusted certificate counts, not a copy in the chain. */
+    static NodeTls.Ends ends(List<X509Certificate> chain, List<X509Certificate> trusted) {
+        Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
+        for (int length = 1; ; length++) {
+            X509Certificate last = chain.get(length - 1);
+            Optional<X509Certificate> authority =
+                    trusted.stream().filter(ca -> hasIssued(ca, last)).max(byEnd);
+            if (authority.isPresent() || length == chain.size()) {
+                return new NodeTls.Ends(
+                        of(Collections.min(chain.subList(0, length), byEnd)), authority.map(Expiry::of));
+            }
+        }
+    }
+
+    private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private static Expiry of(X509Certificate certificate) {
+        return new Expiry(
+                certificate.getSubjectX500Principal().getName(),
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
     }
 
     /** Whole days from then on; below zero once it has expired. */

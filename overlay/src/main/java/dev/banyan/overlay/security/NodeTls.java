@@ -3,10 +3,11 @@ package dev.banyan.overlay.security;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.tree.config.Section;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
-import java.time.Instant;
+import java.net.Socket;
 import java.util.Optional;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
@@ -20,10 +21,14 @@ public final class NodeTls implements AutoCloseable {
     /**
      * Until when the credentials are good.
      *
-     * @param own the first end among this node's certificate and those between it and its authority
+     * @param own the first to expire among this node's certificate and those between it and its authority
      * @param authority that of the authority; empty if it is not known
      */
-    public record Ends(Instant own, Optional<Instant> authority) {}
+    public record Ends(Expiry own, Optional<Expiry> authority) {
+        Expiry first() {
+            return authority.filter(ca -> ca.at().isBefore(own.at())).orElse(own);
+        }
+    }
 
     // The lock is held for no longer than a connection takes to begin: native contexts must not be given back
     // meanwhile.
@@ -78,6 +83,16 @@ public final class NodeTls implements AutoCloseable {
         return new ControlTls(() -> present().control());
     }
 
+    /**
+     * Performs a handshake with the control port of another node. Blocks for up to the read timeout of the socket at each step.
+     *
+     * @param socket connected to that port; closed by this call
+     * @return why the two nodes do not accept each other's certificates; empty if they do, or if the cause is another
+     */
+    public Optional<String> distrust(Socket socket) {
+        return TrustProbe.distrust(((JdkSslContext) present().control().dialling()).context(), socket);
+    }
+
     private synchronized ProvenTls present() {
         return present;
     }
@@ -89,7 +104,7 @@ public final class NodeTls implements AutoCloseable {
 
     /** Until when the present credentials are valid. */
     public Expiry expiry() {
-        return present().expiry();
+        return ends().first();
     }
 
     /** Until when the certificates are good. */

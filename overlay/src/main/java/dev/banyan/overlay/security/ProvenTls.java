@@ -10,17 +10,10 @@ import io.netty.handler.ssl.SslProvider;
  * @param provider whose implementation links use
  * @param links what links are made of
  * @param control what connections of the control channel are made of: by the same credentials, and by the JDK
- * @param expiry until when the credentials are valid
  * @param ends when the node's certificate and its authority end
  * @param marks of their files before they were read
  */
-record ProvenTls(
-        SslProvider provider,
-        TlsContexts links,
-        TlsContexts control,
-        Expiry expiry,
-        NodeTls.Ends ends,
-        FileMarks marks) {
+record ProvenTls(SslProvider provider, TlsContexts links, TlsContexts control, NodeTls.Ends ends, FileMarks marks) {
     /**
      * Reads the credentials and tries them out with themselves: those that others would refuse are refused here. That also saves the first
      * handshake the second that a fresh JVM takes for one.
@@ -40,8 +33,7 @@ record ProvenTls(
                     provider,
                     links,
                     provider == SslProvider.JDK ? links : credentials.contexts(SslProvider.JDK),
-                    credentials.expiry(),
-                    new NodeTls.Ends(credentials.ownEnd(), credentials.authorityEnd()),
+                    credentials.ends(),
                     marks);
         } catch (RuntimeException e) {
             links.release();

@@ -4,6 +4,7 @@ import dev.banyan.tree.config.Section;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class Rehearsal {
         SslHandler dialling = tls.dial(ByteBufAllocator.DEFAULT);
         Throwable failure = failure(tls.accept(ByteBufAllocator.DEFAULT), dialling);
         if (failure != null) {
-            throw security.bad(
+            throw security.unavailable(
                     "certificate",
                     "would be refused by other nodes: " + NodeTls.reason(failure) + "; '"
                             + files.certificate() + "' must be valid today, belong to the key '"
@@ -30,8 +31,19 @@ final class Rehearsal {
             throw security.bad(
                     "certificate",
                     "must name this node, '" + node + "', but '" + files.certificate() + "' names " + names
-                            + "; have one issued with DNS:" + node + " as its subject alternative name");
+                            + "; "
+                            + qualified(names, node)
+                                    .map(name -> "set banyan.name = \"" + name + "\", or ")
+                                    .orElse("")
+                            + "have one issued with DNS:" + node + " as its subject alternative name");
         }
+    }
+
+    /** Such a name does not prove the short one: web-1.test.example.com could pose as web-1.example.com. */
+    private static Optional<String> qualified(Set<String> names, String node) {
+        return names.stream()
+                .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))
+                .findFirst();
     }
 
     /** Why two ends do not come together; null if they do. */

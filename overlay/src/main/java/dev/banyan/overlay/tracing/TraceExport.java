@@ -10,10 +10,12 @@ import java.util.Map;
 
 /** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables hold for whatever Banyan has no setting for. Any thread. */
 public final class TraceExport implements AutoCloseable {
-    /** What holds unless the environment says otherwise. Spans are all that there is to send. */
-    private static final Map<String, String> DEFAULTS = Map.of(
-            "otel.service.name", "banyan",
-            "otel.exporter.otlp.protocol", "http/protobuf",
+    private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
+
+    /** Platforms set these for all processes, to values that need libraries which a node neither has nor would use. */
+    private static final Map<String, String> FIXED = Map.of(
+            "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
+            "otel.propagators", "tracecontext",
             "otel.metrics.exporter", "none",
             "otel.logs.exporter", "none");
 
@@ -29,7 +31,7 @@ public final class TraceExport implements AutoCloseable {
      * @throws OverlayException if a variable of the environment has a wrong value
      */
     public static TraceExport start(TracingSettings settings) {
-        Map<String, String> own = new HashMap<>();
+        Map<String, String> own = new HashMap<>(FIXED);
         settings.endpoint().ifPresent(endpoint -> own.put("otel.exporter.otlp.endpoint", endpoint.toString()));
         try {
             return new TraceExport(AutoConfiguredOpenTelemetrySdk.builder()

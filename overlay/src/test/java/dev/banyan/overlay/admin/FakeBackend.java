@@ -131,7 +131,8 @@ final class FakeBackend implements AdminBackend {
                     1000,
                     6,
                     0.75,
-                    new TreeMap<>(Map.of("node", 1_800_000_000L, "authority", 1_900_000_000L))),
+                    new TreeMap<>(Map.of("node", 1_800_000_000L, "authority", 1_900_000_000L)),
+                    new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L))),
             new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.NodeProcess;
+import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,13 @@ class NodeCommandTest {
         assertThat(run("--config", "conf/a.conf", "--check")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).isEqualTo("banyan: conf/a.conf: 3: banyan.tree.fan-out: must be a number\n");
         assertThat(recorded.out()).isEmpty();
+    }
+
+    @Test
+    void aFaultThatMayPassIsAFailureAfterWhichSystemdRestarts() {
+        runner.startFault = Section.at(ConfigFactory.empty(), "banyan").unavailable("control.host", "does not resolve");
+
+        assertThat(run("--config", "conf/a.conf")).isEqualTo(ExitCode.FAILED);
     }
 
     @Test

@@ -155,6 +155,22 @@ class DoctorTest {
     }
 
     @Test
+    void namesWhichNodeRejectsTheCertificateOfAnotherAuthority() throws Exception {
+        TestAuthority ours = new TestAuthority(directory, "ours");
+        TestAuthority theirs = new TestAuthority(directory, "theirs");
+        Overlay seed = Overlay.start(Nodes.secured(Nodes.settings("seed"), theirs.issue("seed")));
+        try {
+            OverlaySettings joining = settings().withSeeds(List.of(seed.controlAddress()));
+            onlyProblem(Nodes.secured(joining, ours.issue("b")), "seeds")
+                    .contains("issued by a CA that is not in banyan.security.trusted here");
+            onlyProblem(Nodes.secured(joining, ours.issueForOneWhoTrusts(theirs, "b")), "seeds")
+                    .contains("it rejects this node's certificate");
+        } finally {
+            seed.crash();
+        }
+    }
+
+    @Test
     void namesAClockThatIsADayOff() {
         machine.clockAhead = Duration.ofDays(-1);
         onlyProblem(joining(), "clock").contains("24 hours behind that of " + other.controlAddress(), "set-ntp");

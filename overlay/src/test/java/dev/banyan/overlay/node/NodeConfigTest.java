@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.tree.config.UnavailableSettingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,29 @@ class NodeConfigTest {
         assertThat(settings.config().getString("banyan.cluster")).isEqualTo("of-the-file");
         assertThat(settings.config().getString("banyan.group")).isEqualTo("of-the-properties");
         assertThat(settings.config().getInt("banyan.tree.fan-out")).isEqualTo(4);
+    }
+
+    @Test
+    void aBareCarriageReturnEndsALineAlsoInIncludedFiles() throws IOException {
+        Files.writeString(directory.resolve("old.conf"), "# a\rbanyan.group = g\rinclude required(\"plain.conf\")\r");
+        Files.writeString(directory.resolve("plain.conf"), "banyan.cluster = c\n");
+        for (String end : List.of("\r", "\n")) {
+            OverlaySettings settings = load(String.join(end, "# b", "banyan.name = a", "include \"old.conf\""));
+            assertThat(Stream.of("name", "group", "cluster")
+                            .map(key -> settings.config().getString("banyan." + key)))
+                    .containsExactly("a", "g", "c");
+        }
+    }
+
+    @Test
+    void aFaultThatMayPassIsToldApartFromAMistake() {
+        for (String line : List.of(
+                "banyan.security { certificate = none.pem, key = none.pem, trusted = none.pem }",
+                "banyan.admin.read-token-file = none.token",
+                "banyan.receive.hook = [/none/deploy]")) {
+            assertThatThrownBy(() -> check(line)).isInstanceOf(UnavailableSettingException.class);
+        }
+        assertThatThrownBy(() -> check("banyan.link.threads = 0")).isNotInstanceOf(UnavailableSettingException.class);
     }
 
     @Test
@@ -194,7 +219,7 @@ class NodeConfigTest {
                 "banyan.tree.fan-out=all | --set banyan.tree.fan-out: banyan.tree.fan-out: must be a whole number between 0 and"
                         + " 1024, was 'all'",
                 "banyan.name=a b!        | --set banyan.name: banyan.name: must be 1 to 64 letters, digits, '_' or '-', the first"
-                        + " a letter or digit, was 'a b!'"
+                        + " a letter or digit, or a fully qualified host name of up to 128 characters, was 'a b!'"
             })
     void aBadOverrideIsNamedAsSuch(String override, String message) {
         assertSays(() -> NodeConfig.check(NodeConfig.load(file("banyan.name = a"), List.of(override))), message);
@@ -207,7 +232,7 @@ class NodeConfigTest {
                 "tree.fan-out = many       | must be a whole number between 0 and 1024, was 'many'",
                 "tree.fan-out = 1025       | must be a whole number between 0 and 1024, was 1025",
                 "control.port = 65536      | must be a whole number between 0 and 65535, was 65536",
-                "name = two words          | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was 'two"
+                "name = two words          | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, or a fully qualified host name of up to 128 characters, was 'two"
                         + " words'",
                 "group = \"\"              | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was ''",
                 "seed-nodes = [\"h:1\", h] | must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was 'h'",

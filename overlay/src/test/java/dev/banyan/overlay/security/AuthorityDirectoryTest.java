@@ -83,6 +83,19 @@ class AuthorityDirectoryTest {
     }
 
     @Test
+    void namesKeepToTheLimitsOfRfc5280() throws Exception {
+        Authority longName = Authority.create("c".repeat(64), YEAR, now);
+        String host = "h".repeat(60) + ".example.com";
+        X509Certificate qualified = longName.issue(host, YEAR, now).certificate();
+
+        assertThat(qualified.getIssuerX500Principal().getName()).hasSize("CN=".length() + 64);
+        assertThat(qualified.getSubjectX500Principal().getName()).hasSize("CN=".length() + 64);
+        assertThat(qualified.getSubjectAlternativeNames()).containsExactly(List.of(2, host));
+        assertThat(longName.issue("web_1", YEAR, now).certificate().getSubjectAlternativeNames())
+                .isNull();
+    }
+
+    @Test
     void replacesNoKeyWithoutBeingTold() throws IOException {
         assertThatThrownBy(() -> authority.create("banyan", YEAR, now))
                 .isInstanceOf(IOException.class)

@@ -105,6 +105,15 @@ class NodeTlsTest {
     }
 
     @Test
+    void aFullyQualifiedNameProvesOnlyItself() throws Exception {
+        Map<String, Object> security = authority.issue("a.example.com");
+        NodeTls.of(TestAuthority.section(security), "a.example.com")
+                .orElseThrow()
+                .close();
+        refused(security).hasMessageContaining("set banyan.name = \"a.example.com\"");
+    }
+
+    @Test
     void anUnknownLibraryIsRefused() throws Exception {
         Map<String, Object> security = authority.issue("a");
         security.put("tls-library", "gnutls");

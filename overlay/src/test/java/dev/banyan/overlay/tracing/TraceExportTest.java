@@ -64,6 +64,15 @@ class TraceExportTest {
                 .isEqualTo(new TracingSettings(Optional.of(URI.create("http://127.0.0.1:4318")), true));
     }
 
+    @Test
+    void isOffIfTheOnlyEndpointSpeaksGrpc() {
+        Map<String, String> grpc =
+                Map.of("OTEL_EXPORTER_OTLP_ENDPOINT", "http://127.0.0.1:4317", "OTEL_EXPORTER_OTLP_PROTOCOL", "grpc");
+
+        assertThat(settings("", grpc).enabled()).isFalse();
+        assertThat(settings("http://127.0.0.1:4318", grpc).enabled()).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:4318", "localhost", "ftp://127.0.0.1", "http://", "http://a b"})
     void refusesWhatIsNoAddress(String endpoint) {

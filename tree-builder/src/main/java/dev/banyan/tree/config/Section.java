@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * one names its value, which holds unless the configuration has the key. Presets and tests set some.
  */
 public final class Section {
+    /** The origin of a value that an application has set in code. */
+    public static final String SET_BY_APPLICATION = "set by the application";
+
     private static final String VALUE = "value";
     private static final String DURATION_FORM = " with its unit, such as 500ms or 2s";
     private static final List<String> SIZE_UNITS = List.of(" bytes", " KiB", " MiB", " GiB", " TiB");
@@ -229,6 +232,11 @@ public final class Section {
     public ConfigException bad(String key, String reason) {
         ConfigValue value = find(key);
         return value == null ? Refusal.of(full(key), reason) : Refusal.of(value.origin(), full(key), reason);
+    }
+
+    /** As {@link #bad}, for a fault that may pass without a change to the configuration. */
+    public UnavailableSettingException unavailable(String key, String reason) {
+        return new UnavailableSettingException(String.valueOf(bad(key, reason).getMessage()));
     }
 
     private <T> T read(String key, String allowed, Function<Config, T> as, Predicate<T> isAllowed) {
