@@ -1,4 +1,5 @@
 # Alerts for Prometheus: name this file under rule_files in prometheus.yml. Every alert says in "action" what to do.
+# Load them at the server that sees all nodes, each under its own instance label.
 # BanyanNodeDown expects the nodes in a job with the name banyan. Severity "critical" means that something does not work now; "warning", that
 # it is about to, or works badly.
 groups:
@@ -130,14 +131,18 @@ groups:
             The log of the node names the address and the reason. Give the node there a certificate of the cluster's authority with its own
             name. If it is none of yours, close the port to it.
 
+      # A short-lived certificate counts only in the last fifth of its lifetime: issuers renew it when a third is left.
       - alert: BanyanCertificateEnds
-        expr: banyan_certificate_end_timestamp_seconds - time() < 14 * 86400
+        expr: >-
+          banyan_certificate_end_timestamp_seconds - time() < 14 * 86400
+          unless banyan_certificate_end_timestamp_seconds - time()
+          > (banyan_certificate_end_timestamp_seconds - banyan_certificate_start_timestamp_seconds) / 5
         labels: { severity: warning }
         annotations:
           summary: 'The certificate of the {{ $labels.of }} at {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
           action: >-
-            Issue a new one, put it in place of the file that banyan.security names, and restart the node. From its end on the others refuse
-            the node.
+            Issue a new one and replace the files that banyan.security names; the node loads them within 10 seconds. Once the certificate
+            has expired, other nodes reject new connections.
 
       - alert: BanyanDiskFull
         expr: banyan_disk_free_bytes / banyan_disk_size_bytes < 0.05
@@ -149,8 +154,11 @@ groups:
             Remove files that are not needed. Old versions of directories go with a lower --keep-versions, and fetched content with "banyan
             store remove". A node whose disk is full passes files on and keeps none.
 
+      # The second name of a JVM metric is Micrometer's, for embedded nodes.
       - alert: BanyanMemoryShort
-        expr: sum by (job, instance) (rate(jvm_gc_collection_seconds_sum{job="banyan"}[5m])) > 0.2
+        expr: >-
+          sum by (job, instance) (rate(jvm_gc_collection_seconds_sum[5m]) or rate(jvm_gc_pause_seconds_sum[5m])) > 0.2
+          and on (job, instance) banyan_cluster_joined
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -169,7 +177,9 @@ groups:
             banyan.live.memory and banyan.bulk.hot-bytes.
 
       - alert: BanyanFilesExhausted
-        expr: process_open_fds{job="banyan"} / process_max_fds > 0.9
+        expr: >-
+          (process_open_fds / process_max_fds or process_files_open_files / process_files_max_files) > 0.9
+          and on (job, instance) banyan_cluster_joined
         for: 5m
         labels: { severity: critical }
         annotations:

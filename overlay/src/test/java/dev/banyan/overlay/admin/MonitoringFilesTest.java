@@ -56,6 +56,10 @@ class MonitoringFilesTest {
 
     private static Map<String, Known> known() {
         Map<String, Known> known = new TreeMap<>(Map.of("up", new Known(false, Set.of())));
+        // Micrometer's names.
+        known.put("jvm_gc_pause_seconds_sum", new Known(true, Set.of()));
+        known.put("process_files_open_files", new Known(false, Set.of()));
+        known.put("process_files_max_files", new Known(false, Set.of()));
         boolean counts = false;
         for (String line : new String(Metrics.of(FakeBackend.STATUS), StandardCharsets.UTF_8)
                 .lines()

@@ -48,6 +48,7 @@ tests:
       - { series: 'banyan_disk_free_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '4x60' }
       - { series: 'banyan_disk_size_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '100x60' }
       - { series: 'jvm_gc_collection_seconds_sum{job="banyan", instance="a", gc="Copy"}', values: '0+20x60' }
+      - { series: 'banyan_cluster_joined{job="banyan", instance="a"}', values: '1x60' }
       - { series: 'banyan_pause_seconds_total{job="banyan", instance="a"}', values: '0+20x60' }
       - { series: 'banyan_event_loop_stall_seconds_total{job="banyan", instance="a"}', values: '0x60' }
     promql_expr_test:
@@ -60,3 +61,27 @@ tests:
           - { labels: '{alertname="BanyanDiskFull"}', value: 1 }
           - { labels: '{alertname="BanyanMemoryShort"}', value: 1 }
           - { labels: '{alertname="BanyanNodeStandsStill"}', value: 1 }
+
+  - name: a certificate that lasts one hour
+    interval: 1m
+    input_series:
+      - { series: 'banyan_certificate_start_timestamp_seconds{job="banyan", instance="a", of="node"}', values: '0x60' }
+      - { series: 'banyan_certificate_end_timestamp_seconds{job="banyan", instance="a", of="node"}', values: '3600x60' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS)', eval_time: 45m, exp_samples: [] }
+      - { expr: 'count(ALERTS)', eval_time: 50m, exp_samples: [{ labels: '{}', value: 1 }] }
+
+  - name: an embedded node with Micrometer, beside a JVM without a node
+    interval: 1m
+    input_series:
+      - { series: 'banyan_cluster_joined{job="shop", instance="a"}', values: '1x60' }
+      - { series: 'jvm_gc_pause_seconds_sum{job="shop", instance="a", action="end of minor GC"}', values: '0+20x60' }
+      - { series: 'jvm_gc_pause_seconds_sum{job="shop", instance="b", action="end of minor GC"}', values: '0+20x60' }
+      - { series: 'process_files_open_files{job="shop", instance="a"}', values: '95x60' }
+      - { series: 'process_files_max_files{job="shop", instance="a"}', values: '100x60' }
+    promql_expr_test:
+      - expr: 'sum by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="BanyanMemoryShort", instance="a"}', value: 1 }
+          - { labels: '{alertname="BanyanFilesExhausted", instance="a"}', value: 1 }
