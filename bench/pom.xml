@@ -17,7 +17,8 @@
     <packages.directory>${project.basedir}/../target/packages</packages.directory>
     <!-- For the Debian package. Whoever gives packages to others names themselves: -Dbanyan.maintainer="NAME <ADDRESS>". -->
     <!-- Of the JDK, for the archive that brings its own Java: what nodes need, and jcmd to look into them. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported</runtime.modules>
+    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported</runtime.modules>
+    <runtime.skip>true</runtime.skip>
     <banyan.maintainer>Banyan maintainers &lt;maintainers@banyan.invalid&gt;</banyan.maintainer>
   </properties>
 
@@ -370,7 +371,7 @@
                       <paths>
                         <path>${project.basedir}/src/deb/banyan.service</path>
                       </paths>
-                      <dst>/lib/systemd/system</dst>
+                      <dst>/usr/lib/systemd/system</dst>
                     </data>
                   </dataSet>
                 </configuration>
@@ -380,7 +381,28 @@
         </plugins>
       </build>
     </profile>
-    <!-- The archive with a Java of its own, where the JDK has the parts to make one. -->
+    <!-- jlink needs the jmods of the JDK; from Java 24 on, a JDK without them links from its own image. -->
+    <profile>
+      <id>link-from-jmods</id>
+      <activation>
+        <file>
+          <exists>${java.home}/jmods/java.base.jmod</exists>
+        </file>
+      </activation>
+      <properties>
+        <runtime.skip>false</runtime.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>link-from-image</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <runtime.skip>false</runtime.skip>
+      </properties>
+    </profile>
+    <!-- The archive with a Java of its own, where the JDK can make one. -->
     <profile>
       <id>runtime</id>
       <activation>
@@ -391,7 +413,7 @@
           <name>!banyan.quick</name>
         </property>
         <file>
-          <exists>${java.home}/jmods/java.base.jmod</exists>
+          <exists>${java.home}/bin/jlink</exists>
         </file>
       </activation>
       <build>
@@ -428,6 +450,7 @@
                 </goals>
                 <phase>prepare-package</phase>
                 <configuration>
+                  <skip>${runtime.skip}</skip>
                   <executable>${java.home}/bin/jlink</executable>
                   <arguments>
                     <argument>--add-modules</argument>
@@ -454,6 +477,7 @@
                 </goals>
                 <phase>package</phase>
                 <configuration>
+                  <skipAssembly>${runtime.skip}</skipAssembly>
                   <finalName>banyan-${project.version}-linux-${os.arch}</finalName>
                   <descriptors>
                     <descriptor>src/assembly/runtime.xml</descriptor>

@@ -11,6 +11,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../README.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.build.directory}/package/build</source>
       <fileMode>0644</fileMode>
     </file>
@@ -22,6 +26,20 @@
       <!-- What somebody has made of the template here. -->
       <excludes>
         <exclude>node.conf</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The manual and the settings, under the paths to which README.md links. -->
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>*/docs/**</include>
+        <include>*/src/main/resources/reference.conf</include>
+      </includes>
+      <excludes>
+        <exclude>target/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

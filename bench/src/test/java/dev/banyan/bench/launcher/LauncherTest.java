@@ -360,12 +360,17 @@ class LauncherTest {
     @Test
     void aCollectorThatTheUserNamesReplacesTheLaunchersOwn() throws Exception {
         assertThat(checkout.run("version").out().lines()).contains("-XX:+UseSerialGC");
-        for (String variable : List.of("BANYAN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+        for (String variable : List.of("BANYAN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
             checkout.set(variable, "-Dx=y -XX:+UseG1GC");
             assertThat(checkout.run("version").out()).as(variable).doesNotContain("UseSerialGC");
             assertThat(checkout.run("simulate").out()).as(variable).doesNotContain("UseParallelGC");
             checkout.unset(variable);
         }
+    }
+
+    @Test
+    void aNodeStartsProgramsWithoutTheHelperThatAJavaUpdateReplaces() throws Exception {
+        assertThat(checkout.run("node").out()).containsPattern("-Djdk.lang.Process.launchMechanism=V?FORK");
     }
 
     @Test

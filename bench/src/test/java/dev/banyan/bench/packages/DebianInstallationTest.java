@@ -71,7 +71,7 @@ class DebianInstallationTest {
 
     /** As the unit says, since there is no systemd. */
     private static void runNode(CleanSystem system) throws IOException, InterruptedException {
-        String unit = Files.readString(system.root.resolve("lib/systemd/system/banyan.service"));
+        String unit = Files.readString(system.root.resolve("usr/lib/systemd/system/banyan.service"));
         String user = setting(unit, "User");
         String stateDirectory = "/var/lib/" + setting(unit, "StateDirectory");
         system.run("install", "-d", "-o", user, "-g", setting(unit, "Group"), stateDirectory);

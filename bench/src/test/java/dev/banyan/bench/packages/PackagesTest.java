@@ -39,6 +39,8 @@ class PackagesTest {
         assertThat(archive.items())
                 .containsKeys(
                         top + "/LICENSE",
+                        top + "/README.md",
+                        top + "/overlay/docs/install.md",
                         top + "/conf/node-1.conf",
                         top + "/conf/node.conf.template",
                         top + "/lib/banyan-bench-" + VERSION + ".jar",
@@ -84,7 +86,7 @@ class PackagesTest {
         PackageContent data = PackageContent.of(PackageContent.debian(), "data");
 
         MatchResult start = EXEC_START
-                .matcher(data.get("/lib/systemd/system/banyan.service").text())
+                .matcher(data.get("/usr/lib/systemd/system/banyan.service").text())
                 .results()
                 .findFirst()
                 .orElseThrow();
