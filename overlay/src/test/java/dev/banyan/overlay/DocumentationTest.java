@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -33,6 +34,7 @@ class DocumentationTest {
     private static final Pattern OPTIONAL =
             Pattern.compile("[/\\\\](micrometer-|opentelemetry-|prometheus-|pekko-http|picocli)");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]+)[^)]*\\)");
+    private static final Pattern ANCHOR = Pattern.compile("]\\((?!https?:)([^)#]*)#([^)]+)\\)");
     /** What a program gets by such a name is a meter. */
     private static final Pattern SETTING = Pattern.compile("(?<![.\\w])(?<!get\\(\")banyan(\\.[a-z0-9-]+)+");
 
@@ -58,6 +60,22 @@ class DocumentationTest {
     void everyLinkLeadsToAFile(Path page) {
         assertThat(LINK.matcher(read(page)).results().map(link -> link.group(1)))
                 .allSatisfy(link -> assertThat(page.resolveSibling(link)).exists());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyAnchorLeadsToAHeading(Path page) {
+        assertThat(ANCHOR.matcher(read(page)).results()).allSatisfy(link -> {
+            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            assertThat(read(target)
+                            .lines()
+                            .filter(line -> line.startsWith("#"))
+                            .map(line -> line.toLowerCase(Locale.ROOT)
+                                    .replaceAll("^#+ |[^\\w -]", "")
+                                    .replace(' ', '-')))
+                    .as(link.group())
+                    .contains(link.group(2));
+        });
     }
 
     @ParameterizedTest
