@@ -172,6 +172,7 @@ public final class ClientSetup {
         });
         add(
                 "# Each entry replaces an earlier one for the same registry, including its mirrors and its blocked flag.",
-                "# If registries.conf has one, add the [[registry.mirror]] table there instead.");
+                "# If registries.conf has one, add the [[registry.mirror]] table there instead.",
+                "# If you verify signatures, repeat the registry's entry in registries.d under the mirror's address.");
     }
 }

@@ -85,12 +85,15 @@ final class MirrorHandler implements HttpHandler {
         if (target.equals("/v2/") || target.equals("/v2")) {
             return Optional.of(new Ping(pull));
         }
-        return RegistryPath.parse(target).map(path -> {
-            if (path.kind().equals(RegistryPath.MANIFESTS)) {
-                return new Manifest(pull, path, tags);
-            }
-            boolean isShareable = path.kind().equals(RegistryPath.BLOBS) && path.hasDigest();
-            return isShareable ? new Blob(pull, path) : new Uncached(pull, path);
-        });
+        Optional<Resource> signatures = Signatures.parse(pull, target);
+        return signatures.isPresent() ? signatures : RegistryPath.parse(target).map(path -> resource(pull, path));
+    }
+
+    private Resource resource(Pull pull, RegistryPath path) {
+        if (path.kind().equals(RegistryPath.MANIFESTS)) {
+            return new Manifest(pull, path, tags);
+        }
+        boolean isShareable = path.kind().equals(RegistryPath.BLOBS) && path.hasDigest();
+        return isShareable ? new Blob(pull, path) : new Uncached(pull, path);
     }
 }

@@ -63,6 +63,14 @@ record Registry(String name, URI base) {
         return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : at(API + "/");
     }
 
+    /** The URL of an API path below {@code /extensions}, which is beside {@code /v2}. */
+    URI extension(String path) {
+        int api = ping().toString().length() - (API + "/").length();
+        return URI.create(new StringBuilder(at(path).toString())
+                .insert(api, "/extensions")
+                .toString());
+    }
+
     /** Whether {@link #base} already includes {@code /v2}. */
     boolean hasApiPath() {
         return apiIndex() >= 0;

@@ -24,6 +24,7 @@ final class Relay {
             "RateLimit-Limit",
             "RateLimit-Remaining",
             "Warning",
+            "X-Registry-Supports-Signatures",
             "OCI-Subject",
             "OCI-Filters-Applied",
             "Docker-Distribution-Api-Version");

@@ -401,6 +401,18 @@ class MirrorFailureTest {
     }
 
     @Test
+    void theSignatureExtensionIsAnnouncedAndRelayed() throws Exception {
+        start("http://" + registryAddress + "/base/v2/project", false);
+        registry = status(200, "X-Registry-Supports-Signatures", "1");
+        String signatures = "/app/signatures/" + Sha256.of(LAYER);
+        assertThat(ask("GET", "/v2/").headers().firstValue("X-Registry-Supports-Signatures"))
+                .contains("1");
+        assertThat(ask("GET", "/extensions/v2" + signatures).statusCode()).isEqualTo(200);
+        assertThat(ask("GET", "/extensions/v2/.." + signatures).statusCode()).isEqualTo(404);
+        assertThat(requests).containsExactly("GET /base/v2/", "GET /base/extensions/v2/project" + signatures);
+    }
+
+    @Test
     void aRegistryBelowAPathIsAskedThereAndItsLinksPointAtTheMirror() throws Exception {
         start("http://" + registryAddress + "/repository/hub/", false);
         registry = status(200, "Link", "<https://r.test/repository/hub/v2/app/tags/list?last=b>; rel=\"next\"");
