@@ -113,7 +113,7 @@ final class ControlPlane {
                     tls.isPresent(),
                     settings.link().handshakeTimeout().multipliedBy(2));
             ActorSystemSetup setup = ActorSystemSetup.create(
-                    BootstrapSetup.create(PekkoConfig.of(settings, port, config))
+                    BootstrapSetup.create(SealedConfig.of(PekkoConfig.of(settings, port, config)))
                             .withClassloader(ApplicationLoader.find()),
                     unknownMail,
                     gate);

@@ -11,6 +11,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,13 +45,22 @@ class EmbeddedIsolationTest {
     @Test
     void systemPropertiesOfPekkoApplyOnlyToAStandaloneNode() {
         String key = "pekko.cluster.publish-stats-interval";
-        System.setProperty(key, "1h");
+        Map<String, String> properties = Map.of(
+                key, "1h", "pekko.cluster.seed-nodes.0", "pekko://mine@127.0.0.1:1", "pekko.management.http.port", "1");
+        properties.forEach(System::setProperty);
         ConfigFactory.invalidateCaches();
         try {
-            assertThat(pekkoOf(OverlaySettings.load()).getString(key)).isEqualTo("off");
+            OverlayNode node = (OverlayNode) Overlay.start(Nodes.settings("a"));
+            Config pekko = node.system().settings().config();
+            node.crash();
+
+            assertThat(pekko.hasPath("pekko.management")).isFalse();
+            assertThat(pekko.getString(key)).isEqualTo("off");
+            assertThat(ConfigFactory.empty().withFallback(pekko).getStringList("pekko.cluster.seed-nodes"))
+                    .isEmpty();
             assertThat(pekkoOf(NodeConfig.load(List.of())).getString(key)).isEqualTo("1h");
         } finally {
-            System.clearProperty(key);
+            properties.keySet().forEach(System::clearProperty);
             ConfigFactory.invalidateCaches();
         }
     }
