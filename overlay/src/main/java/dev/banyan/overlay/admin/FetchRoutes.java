@@ -3,10 +3,14 @@ package dev.banyan.overlay.admin;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.origin.NotSharedException;
 import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.origin.core.HttpUrl;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -22,18 +26,11 @@ import org.apache.pekko.util.ByteString;
  * reads asks for the rest then.
  */
 final class FetchRoutes extends AllDirectives {
-    /** Where the node has the content from, a {@link FetchedContent.From}. */
-    static final String FROM = "Banyan-From";
-    /** Length of the whole content, whatever part of it is asked for. */
-    static final String BYTES = "Banyan-Bytes";
-
-    /** The same for the same bytes: whoever asks for the rest must know that it is the rest of the same. */
-    static final String VERSION = "Banyan-Version";
-
     private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final OpenStreams streams;
     private final LateAnswers late;
+    private final WaitingFetches waiting = new WaitingFetches();
 
     FetchRoutes(ActorSystem<?> system, LateAnswers late, AdminBackend backend, OpenStreams streams) {
         this.system = system;
@@ -44,10 +41,14 @@ final class FetchRoutes extends AllDirectives {
 
     /** Answers when the first bytes are there, so that a failure before them has its reason. */
     Route content(RequestBody.FetchOrder order) {
-        return streams.ifRoom(() ->
-                withoutRequestTimeout(() -> completeWithFuture(backend.fetch(order.uri(), order.options())
-                        .thenCompose(content -> begun(content, order.position()))
-                        .exceptionally(FetchRoutes::refused))));
+        return streams.ifRoom(() -> withoutRequestTimeout(() -> optionalHeaderValueByName(
+                FetchHeaders.REQUEST,
+                id -> completeWithFuture(waiting.join(
+                                id.orElse(""),
+                                order,
+                                () -> backend.fetch(order.uri(), order.options()),
+                                content -> begun(content, order.position()))
+                        .exceptionally(FetchRoutes::refused)))));
     }
 
     /** Answers when the content is on its way to the members. That may take as long as its fetch by another member. */
@@ -58,15 +59,37 @@ final class FetchRoutes extends AllDirectives {
                 FetchRoutes::refused))));
     }
 
-    /** Content of unknown length has a status of its own, since a client can fetch that itself; so has a server that may answer later. */
+    /** 411 tells the client to download the content itself, and 502 that it may try again. */
     private static HttpResponse refused(Throwable failure) {
         Throwable cause = Refusals.cause(failure);
+        String message = String.valueOf(cause.getMessage());
         if (cause.getCause() instanceof NotSharedException) {
-            return Answers.error(StatusCodes.LENGTH_REQUIRED, String.valueOf(cause.getMessage()));
+            return Answers.error(StatusCodes.LENGTH_REQUIRED, message);
         }
-        return cause.getCause() instanceof OriginException server && server.isPassing()
-                ? Answers.error(StatusCodes.BAD_GATEWAY, String.valueOf(cause.getMessage()))
-                : Refusals.unanswered(failure);
+        OriginException origin = OriginException.in(cause).orElse(null);
+        if (origin == null) {
+            return Refusals.unanswered(failure);
+        }
+        List<HttpHeader> headers = new ArrayList<>();
+        headers.add(RawHeader.create(FetchHeaders.ORIGIN, outcome(origin)));
+        origin.retryAfter()
+                .ifPresent(wait -> headers.add(RawHeader.create("Retry-After", Long.toString(wait.toSeconds()))));
+        origin.location()
+                .filter(target -> origin.status() == StatusCodes.UNAUTHORIZED.intValue())
+                .ifPresent(target -> headers.add(RawHeader.create(
+                        FetchHeaders.LOGIN_HOST, HttpUrl.of(target).bareHost())));
+        return (origin.isOutage() ? Answers.error(StatusCodes.BAD_GATEWAY, message) : Refusals.unanswered(failure))
+                .addHeaders(headers);
+    }
+
+    private static String outcome(OriginException failure) {
+        if (failure.status() > 0) {
+            return Integer.toString(failure.status());
+        }
+        if (failure.isChanged()) {
+            return FetchHeaders.CHANGED;
+        }
+        return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
     private CompletionStage<HttpResponse> begun(FetchedContent content, long position) {
@@ -90,9 +113,13 @@ final class FetchRoutes extends AllDirectives {
                         ContentTypes.APPLICATION_OCTET_STREAM, length, bytes.watchTermination(streams::counted));
         return HttpResponse.create()
                 .withStatus(StatusCodes.OK)
-                .addHeader(RawHeader.create(FROM, content.from().name()))
-                .addHeader(RawHeader.create(VERSION, content.version()))
-                .addHeader(RawHeader.create(BYTES, Long.toString(content.bytes())))
+                .addHeader(RawHeader.create(FetchHeaders.FROM, content.from().name()))
+                .addHeader(RawHeader.create(FetchHeaders.VERSION, content.version()))
+                .addHeader(RawHeader.create(FetchHeaders.BYTES, Long.toString(content.bytes())))
+                .addHeaders(content.bypassReason().stream()
+                        .<HttpHeader>map(
+                                reason -> RawHeader.create(FetchHeaders.BYPASS, reason.replaceAll("[^ -~]", "?")))
+                        .toList())
                 .withEntity(entity);
     }
 }

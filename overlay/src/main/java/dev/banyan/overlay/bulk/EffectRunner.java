@@ -127,8 +127,7 @@ final class EffectRunner implements TransferEffect.Visitor {
         recovery.whenInPlace(() -> disk.run(
                 () -> {
                     file.check(pages);
-                    wiring.listener().readable(file.bytes(), runner.header().fileBytes());
-                    wiring.listener().checked();
+                    wiring.listener().sink().complete(runner.verified(), false);
                     file.finish(wiring.listener()::naming);
                     return true;
                 },

@@ -1,19 +1,17 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Digests;
 import dev.banyan.overlay.bulk.store.EarlierCopy;
 import dev.banyan.overlay.bulk.store.Naming;
 import dev.banyan.overlay.bulk.store.ReceiveStore;
 import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,24 +24,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Blocking; one thread at a time.
  */
 public final class GrowingCopy {
-    private static final String WRONG = "what came has the digest ";
-
     /** Hears how the copy grows, on the thread that writes it. */
     interface Listener {
         /** A chunk is there, with the digests of its page. */
         void chunk(int index, byte[] digests);
 
-        /** So many bytes can be read from the begin on. */
-        void readable(ChunkFile file, long bytes);
-
-        /** All of it is there and right. */
-        void checked();
-
         /** All of it is durable, and has its name. */
         void finished();
 
-        /** There will be no more. */
-        void failed(String reason);
+        /**
+         * There will be no more.
+         *
+         * @param keepsCopy whether a later download may continue the partial copy
+         */
+        void failed(String reason, boolean keepsCopy);
     }
 
     private final TransferHeader header;
@@ -53,27 +47,33 @@ public final class GrowingCopy {
     private final @Nullable MessageDigest content;
     private final MessageDigest chunk = Digests.sha256();
     private final MessageDigest all = Digests.sha256();
-    private long position;
+    private final ContentSink sink;
+    /** Other threads read those of the chunks that the sink was told of. */
+    private final byte[][] chunkDigests;
 
-    GrowingCopy(TransferHeader header, TransferFile file, ByteBufAllocator allocator, Listener listener) {
+    private final VerifiedFile verified;
+    private long position;
+    private boolean wrong;
+
+    GrowingCopy(
+            TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
         this.header = header;
         this.file = file;
         this.allocator = allocator;
         this.listener = listener;
-        this.content = digestOf(key()) == null ? null : Digests.sha256();
+        this.content = key().startsWith(Digests.KEY) ? Digests.sha256() : null;
+        this.sink = sink;
+        this.chunkDigests = new byte[header.chunkCount()][];
+        this.verified = file.verified(index -> chunkDigests[index]);
     }
 
-    /** Whether a fetch failed, for that reason, because the content was another: nobody is to go on with any of it. */
-    public static boolean isWrong(String reason) {
-        return reason.contains(WRONG);
+    /** Whether the content has another digest than its key. Nothing of it is kept then. */
+    public boolean isWrong() {
+        return wrong;
     }
 
     private String key() {
         return header.origin().orElseThrow().key();
-    }
-
-    private static @Nullable String digestOf(String key) {
-        return key.startsWith(Digests.KEY) ? key.substring(Digests.KEY.length()).toLowerCase(Locale.ROOT) : null;
     }
 
     /** The header of the transfer that brings it to others. */
@@ -140,7 +140,6 @@ public final class GrowingCopy {
             digest(bytes, done, part);
             done += part;
         }
-        listener.readable(store, position);
         finishIfWhole();
     }
 
@@ -159,6 +158,7 @@ public final class GrowingCopy {
     private void chunkEnded(int index) throws StoreException {
         byte[] digest = chunk.digest();
         all.update(digest);
+        chunkDigests[index] = digest;
         byte[] digests = digest;
         if (index == header.chunkCount() - 1) {
             requireRightContent();
@@ -171,39 +171,33 @@ public final class GrowingCopy {
     }
 
     private void requireRightContent() throws StoreException {
-        String wanted = digestOf(key());
-        if (content == null || wanted == null) {
+        if (content == null) {
             return;
         }
-        String found = HexFormat.of().formatHex(content.digest());
-        if (!found.equals(wanted)) {
+        try {
+            Digests.requireKey(key(), content);
+        } catch (StoreException e) {
+            wrong = true;
             file.forget();
-            throw new StoreException(
-                    StoreException.Kind.SOURCE_CHANGED, WRONG + Digests.KEY + found + ", not " + Digests.KEY + wanted);
+            throw e;
         }
     }
 
     private void finishIfWhole() throws StoreException {
-        if (position == header.fileBytes()) {
-            listener.readable(file.open(), position);
-            listener.checked();
-            file.finish(Naming.UNHEARD);
-            listener.finished();
+        if (position < header.fileBytes()) {
+            sink.readable(verified, position - position % header.chunkBytes());
+            return;
         }
-    }
-
-    /** How much of it is there. */
-    public long position() {
-        return position;
-    }
-
-    /** Whether all of it is there. */
-    public boolean isWhole() {
-        return position == header.fileBytes();
+        if (position == 0) {
+            requireRightContent();
+        }
+        sink.complete(verified, true);
+        file.finish(Naming.UNHEARD);
+        listener.finished();
     }
 
     /** There will be no more: others go on from what they have. */
     public void fail(String reason) {
-        listener.failed(reason);
+        listener.failed(reason, !wrong);
     }
 }

@@ -138,6 +138,12 @@ final class Pages {
         return Unpooled.wrappedBuffer(frame(page));
     }
 
+    /** The digest of a chunk whose page is held. Any thread. */
+    byte[] digestOf(int index) {
+        int from = BulkCodec.INDEX_BYTES + (index - header.firstChunk(header.pageOf(index))) * Digests.DIGEST_BYTES;
+        return Arrays.copyOfRange(frame(header.pageOf(index)), from, from + Digests.DIGEST_BYTES);
+    }
+
     /** A check of one chunk, to be made on any thread. */
     ChunkCheck checkOf(int index) {
         byte[] frame = frame(header.pageOf(index));

@@ -13,6 +13,7 @@ import dev.banyan.overlay.bulk.store.SourceFile;
 import dev.banyan.overlay.bulk.store.StandingFile;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StreamedFile;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -119,9 +120,18 @@ final class TransferFile {
         return grows;
     }
 
-    /** The file to read from, in bytes; once it is open. */
-    ChunkFile bytes() throws StoreException {
-        return source != null ? source : open();
+    /** The copy as clients of this node read it. Closing the result does nothing. */
+    VerifiedFile verified(VerifiedFile.ChunkDigests digests) {
+        ChunkFile chunks = new ChunkFile() {
+            @Override
+            public void read(long position, int length, ByteBuf into) throws StoreException {
+                readCopy(position, length, into);
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new VerifiedFile(chunks, header.fileBytes(), header.chunkBytes(), digests);
     }
 
     /** Whether this is the source's file. */
@@ -288,16 +298,17 @@ final class TransferFile {
 
     /** Reads a chunk into a new frame, which the caller releases. */
     ByteBuf read(int index) throws StoreException {
-        if (source != null) {
-            return read(index, source::read);
-        }
+        return read(index, source == null ? this::readCopy : source::read);
+    }
+
+    /** Reads one chunk, from the file that has the name already if it was found right there. */
+    private void readCopy(long position, int length, ByteBuf into) throws StoreException {
         ReceiveStore store = open();
         Optional<StandingFile> standing = store.standing();
-        return read(index, (position, length, into) -> {
-            if (standing.isEmpty() || !standing.get().read(index, position, length, into)) {
-                store.read(position, length, into);
-            }
-        });
+        if (standing.isEmpty()
+                || !standing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
+            store.read(position, length, into);
+        }
     }
 
     private ByteBuf read(int index, Reading file) throws StoreException {

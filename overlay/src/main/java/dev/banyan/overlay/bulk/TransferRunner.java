@@ -1,14 +1,13 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Directories;
 import dev.banyan.overlay.bulk.store.DiskPool;
 import dev.banyan.overlay.bulk.store.FileOpener;
 import dev.banyan.overlay.bulk.store.LeftOvers;
 import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StreamedFile;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
@@ -87,6 +86,7 @@ public final class TransferRunner {
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
+    private final VerifiedFile verified;
     private final ChunkMemory memory;
     private final Meter meter = new Meter();
     private final ChunkWrites writes;
@@ -123,6 +123,7 @@ public final class TransferRunner {
         inboxLimitBytes = Math.max(wiring.settings().inboxBytes(), 2 * core.windowBytes());
         disk = new DiskQueue(wiring.disk(), wiring.loop(), this::crash);
         pages = new Pages(core.header());
+        verified = file.verified(pages::digestOf);
         memory = new ChunkMemory(wiring.hot(), core::isOwed);
         writes = new ChunkWrites(
                 core.header(),
@@ -213,7 +214,12 @@ public final class TransferRunner {
         TransferRunner runner = new TransferRunner(wiring, core, file);
         left.thenRun(() -> runner.execute(() -> {
             if (!runner.over) {
-                fetch.accept(new GrowingCopy(core.header(), file, wiring.allocator(), runner.new Growth()));
+                fetch.accept(new GrowingCopy(
+                        core.header(),
+                        file,
+                        wiring.allocator(),
+                        wiring.listener().sink(),
+                        runner.new Growth()));
                 runner.handle(TransferCore::tick);
             }
         }));
@@ -358,25 +364,14 @@ public final class TransferRunner {
         }
 
         @Override
-        public void readable(ChunkFile bytes, long count) {
-            wiring.listener().readable(bytes, count);
-        }
-
-        @Override
-        public void checked() {
-            wiring.listener().checked();
-        }
-
-        @Override
         public void finished() {
             execute(() -> wiring.listener().stateChanged(new MemberState.Verified()));
         }
 
         @Override
-        public void failed(String reason) {
+        public void failed(String reason, boolean keeps) {
             execute(() -> {
-                // Whoever fetches it next time goes on from there.
-                keepsCopy = !GrowingCopy.isWrong(reason);
+                keepsCopy = keeps;
                 handle((present, now) -> present.sourceFailed(now, reason));
             });
         }
@@ -405,21 +400,17 @@ public final class TransferRunner {
         }
     }
 
-    /** Of content that somebody fetches, clients of this node get what there is. */
+    /** Clients of this node read downloaded content as it arrives from the group. */
     private void tellReadable() {
-        if (core.header().origin().isEmpty() || file.grows() || core.bytesFromBegin() <= readableBytes) {
-            return;
+        if (core.header().origin().isPresent() && !file.isOriginal() && core.bytesFromBegin() > readableBytes) {
+            readableBytes = core.bytesFromBegin();
+            wiring.listener().sink().readable(verified, readableBytes);
         }
-        try {
-            // While the file that has the name already is compared, that one has the bytes. Nobody reads it before it
-            // is found right.
-            if (file.isOriginal() || file.open().standing().isEmpty()) {
-                readableBytes = core.bytesFromBegin();
-                wiring.listener().readable(file.bytes(), readableBytes);
-            }
-        } catch (StoreException e) {
-            LOG.debug("{} cannot be read", core.header().id(), e);
-        }
+    }
+
+    /** The copy, verified against the pages; any thread. */
+    VerifiedFile verified() {
+        return verified;
     }
 
     // ---- for ports and parts

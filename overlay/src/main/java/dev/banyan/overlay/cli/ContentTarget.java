@@ -12,14 +12,16 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Where fetched content goes: stdout, or a file that appears whole or not at all. One thread. */
+/** Where fetched content goes: stdout, or a file that appears whole or not at all. One thread writes; any thread may close it. */
 final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
     private final @Nullable Path part;
     private final OutputStream out;
     private final Optional<String> digest;
     private final MessageDigest found;
+    private @Nullable String foundDigest;
     private long bytes;
+    private volatile boolean closed;
 
     private ContentTarget(@Nullable Path file, @Nullable Path part, OutputStream out, Optional<String> digest) {
         this.file = file;
@@ -83,6 +85,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     void write(byte[] content, int length) {
+        requireOpen();
         try {
             out.write(content, 0, length);
         } catch (IOException e) {
@@ -95,12 +98,49 @@ final class ContentTarget implements AutoCloseable {
         bytes += length;
     }
 
+    private void requireOpen() {
+        if (closed) {
+            throw new CommandFailedException("the download was abandoned");
+        }
+    }
+
+    /** Whether {@link #restart} is possible: what went to a pipe cannot be taken back. */
+    boolean canRestart() {
+        return part != null || bytes == 0;
+    }
+
+    /** Discards what has been written. */
+    void restart() {
+        try {
+            if (part != null && out instanceof FileOutputStream file) {
+                file.getChannel().truncate(0);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot write " + part + ": " + e.getMessage(), e);
+        }
+        found.reset();
+        foundDigest = null;
+        bytes = 0;
+    }
+
+    /** Whether the content has the required digest, if there is one. Only after the last write. */
+    boolean hasDigest() {
+        return digest.isEmpty() || digest.get().equals(foundDigest());
+    }
+
+    private String foundDigest() {
+        if (foundDigest == null) {
+            foundDigest = "sha256:" + HexFormat.of().formatHex(found.digest());
+        }
+        return foundDigest;
+    }
+
     /** All of it is written: the file gets its name, if the digest is right. */
     void finish() {
-        String is = "sha256:" + HexFormat.of().formatHex(found.digest());
-        if (digest.isPresent() && !digest.get().equals(is)) {
-            throw new CommandFailedException("what came has the digest " + is + ", not " + digest.get() + " (--digest)"
-                    + (file == null ? "" : "; nothing was written"));
+        requireOpen();
+        if (digest.isPresent() && !hasDigest()) {
+            throw new CommandFailedException("the content has the digest " + foundDigest() + ", not " + digest.get()
+                    + " (--digest)" + (file == null ? "" : "; nothing was written"));
         }
         try {
             out.flush();
@@ -116,6 +156,7 @@ final class ContentTarget implements AutoCloseable {
     /** Removes what is not finished. */
     @Override
     public void close() {
+        closed = true;
         if (file == null) {
             return;
         }

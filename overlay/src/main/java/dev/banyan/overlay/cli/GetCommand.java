@@ -3,21 +3,24 @@ package dev.banyan.overlay.cli;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.admin.SendReport;
-import dev.banyan.overlay.origin.NotSharedException;
 import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.OriginContent;
-import dev.banyan.overlay.origin.Retries;
+import dev.banyan.overlay.origin.core.HttpUrl;
 import dev.banyan.tree.config.BitRate;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,20 +34,21 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         description = {
-            "Fetches a file from a web server through a running node. However many members of the group ask for it, the server sends it"
-                    + " once: they take it from each other while it comes.",
-            "A server that breaks off is asked for the rest for up to a minute. If the command is repeated, it goes on with what the node"
-                    + " has already. Where no node runs, it asks the server itself.",
-            "With --to or --where, the file is also preloaded on those members, and the command waits for them."
+            "Download a file once for the whole group.",
+            "Members that request the same content receive it from each other. An interrupted download resumes, also when the"
+                    + " command is repeated. Without a running node, the file is downloaded directly. Logins in ~/.netrc are used."
         })
 public final class GetCommand implements Runnable {
     private static final String STDOUT = "-";
-    private static final int PART_BYTES = 64 * 1024;
 
     private final Console console;
     private final OutputStream stdout;
     /** Runs where a signal ends this process while a node fetches. */
     private final Thread farewell;
+
+    private final Map<String, String> environment;
+    /** Created only if the command downloads from the origin itself. */
+    private @Nullable Origin origin;
 
     @Parameters(paramLabel = "URL", description = "What to fetch: http:// or https://.")
     private String url = "";
@@ -114,11 +118,12 @@ public final class GetCommand implements Runnable {
 
     GetCommand(Console console) {
         // Not System.out, which keeps to itself what cannot be written.
-        this(console, new FileOutputStream(FileDescriptor.out));
+        this(console, new FileOutputStream(FileDescriptor.out), System.getenv());
     }
 
-    /** @param stdout in place of that of this process */
-    GetCommand(Console console, OutputStream stdout) {
+    /** With another stdout and environment than those of this process. */
+    GetCommand(Console console, OutputStream stdout, Map<String, String> environment) {
+        this.environment = environment;
         this.console = console;
         this.stdout = stdout;
         this.farewell = new Thread(() -> console.note("banyan: the node goes on fetching it; 'banyan transfers"
@@ -144,30 +149,69 @@ public final class GetCommand implements Runnable {
                     "--to or --where prints its result to stdout, where -o - sends the file; choose one");
         }
         Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
-        long startNanos = System.nanoTime();
         try (ContentTarget target =
                 piped ? ContentTarget.stdout(stdout, options.digest()) : ContentTarget.file(file, options.digest())) {
-            // First, so that the others take it while it comes.
-            Optional<SendReport> preload = !targets.isGiven()
-                    ? Optional.empty()
-                    : Optional.of(PreloadCommand.begin(
-                            console, node.client(), uri, options, targets.others(console, node.client()), 0));
-            String from;
-            try {
-                from = take(uri, options, target, startNanos);
-            } finally {
-                forgetFarewell();
-            }
-            target.finish();
-            double seconds = (System.nanoTime() - startNanos) / 1e9;
-            if (json) {
-                console.printJson(new Got(file.toAbsolutePath().normalize().toString(), target.bytes(), seconds, from));
-            } else if (!piped) {
-                console.print(file.toString());
-            }
-            preload.ifPresent(begun -> new SentReport(console, new JvmSignals(), node, SendWait.FOR_ALL, json)
-                    .follow(node.client(), begun));
+            withinTimeout(() -> get(uri, options, target, piped ? null : file));
+        } finally {
+            forgetFarewell();
         }
+    }
+
+    /** Reads from sockets cannot be interrupted, so the work runs on a thread that can be left behind. */
+    private void withinTimeout(Runnable work) {
+        FutureTask<Boolean> task = new FutureTask<>(work, true);
+        Thread thread = new Thread(task, "banyan-get");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new CommandFailedException(
+                    "the download did not finish within " + Format.seconds(timeout.toMillis() / 1e3)
+                            + " (--timeout); if a node runs, repeating the command continues it",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    /** @param file null for stdout */
+    private void get(URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
+        long startNanos = System.nanoTime();
+        Netrc netrc = Netrc.read(console, environment);
+        // First, so that the recipients receive it during the download.
+        Optional<SendReport> preload = !targets.isGiven()
+                ? Optional.empty()
+                : Optional.of(PreloadCommand.begin(
+                        console,
+                        node.client(),
+                        uri,
+                        netrc.addLogin(uri, options),
+                        targets.others(console, node.client()),
+                        0));
+        Function<String, ContentSource> direct = reason -> direct(uri, options, netrc, reason);
+        String from;
+        try {
+            from = new GetDownload(console, HttpUrl.of(uri).toString(), target, direct, !noProgress, timeout)
+                    .run(firstSource(uri, options, netrc));
+        } finally {
+            forgetFarewell();
+            Optional.ofNullable(origin).ifPresent(Origin::close);
+        }
+        target.finish();
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        if (file != null && json) {
+            console.printJson(new Got(file.toAbsolutePath().normalize().toString(), target.bytes(), seconds, from));
+        } else if (file != null) {
+            console.print(file.toString());
+        }
+        preload.ifPresent(begun ->
+                new SentReport(console, new JvmSignals(), node, SendWait.FOR_ALL, json).follow(node.client(), begun));
     }
 
     /** It came, or cannot be had: there is nothing to say when the process ends. */
@@ -179,7 +223,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    private <T> T checked(java.util.function.Supplier<T> value) {
+    private <T> T checked(Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
@@ -188,8 +232,7 @@ public final class GetCommand implements Runnable {
     }
 
     private String lastPart(URI uri) {
-        String path = uri.getPath() == null ? "" : uri.getPath();
-        String last = path.substring(path.lastIndexOf('/') + 1);
+        String last = HttpUrl.of(uri).lastSegment();
         if (!PipedFile.isName(last)) {
             throw new ParameterException(
                     spec.commandLine(), "the URL does not end with the name of a file; say where it goes: -o FILE");
@@ -197,110 +240,30 @@ public final class GetCommand implements Runnable {
         return last;
     }
 
-    private ContentSource source(URI uri, FetchOptions options) {
-        String why;
+    private ContentSource firstSource(URI uri, FetchOptions options, Netrc netrc) {
+        String reason;
         try {
             AdminClient client = node.client();
             if (client.answers()) {
                 Runtime.getRuntime().addShutdownHook(farewell);
-                return ContentSource.node(client, uri, options);
+                return new NodeSource(console, client, uri, options, netrc);
             }
-            why = "nothing answers at " + client.address();
+            reason = "no node answers at " + client.address();
         } catch (ConfigException | CommandFailedException e) {
-            why = String.valueOf(e.getMessage());
+            reason = "no node was found: " + e.getMessage();
         }
+        return direct(uri, options, netrc, reason);
+    }
+
+    private ContentSource direct(URI uri, FetchOptions options, Netrc netrc, String reason) {
         if (noOrigin) {
-            throw new CommandFailedException("no node runs that could ask its group (--no-origin): " + why);
+            throw new CommandFailedException(
+                    "the group cannot supply it, and --no-origin forbids a download: " + reason);
         }
-        console.note("banyan: no node brings it, so the server is asked directly: " + why);
-        return ContentSource.direct(uri, options);
-    }
-
-    private String take(URI uri, FetchOptions options, ContentTarget target, long startNanos) {
-        ContentSource direct = ContentSource.direct(uri, options);
-        try {
-            return take(source(uri, options), direct, target, startNanos);
-        } catch (NotSharedException e) {
-            if (noOrigin) {
-                throw new CommandFailedException("no member can have it (--no-origin): " + e.getMessage(), e);
-            }
-            console.note("banyan: the server is asked directly: " + e.getMessage());
-        }
-        try {
-            return take(direct, direct, target, startNanos);
-        } catch (NotSharedException e) {
-            throw new IllegalStateException("only a node shares", e);
-        }
-    }
-
-    /** @param direct for when the first source does not answer any more */
-    private String take(ContentSource first, ContentSource direct, ContentTarget target, long startNanos)
-            throws NotSharedException {
-        ContentSource source = first;
-        Progress progress = noProgress ? bytes -> {} : null;
-        String from = "UNDECIDED";
-        String version = null;
-        Retries retries = new Retries();
-        int attempts = 0;
-        try {
-            while (true) {
-                long before = target.bytes();
-                try {
-                    ContentSource.Opened opened = source.open(before);
-                    if (version != null && !version.equals(opened.version())) {
-                        opened.body().close();
-                        throw new CommandFailedException(
-                                url + " changed at the server while it was fetched; repeat the command");
-                    }
-                    version = opened.version();
-                    from = before == 0 ? opened.from() : from;
-                    boolean hasEnd = opened.bytes() != OriginContent.UNKNOWN;
-                    if (progress == null) {
-                        progress = hasEnd ? console.steadyProgress("fetching", opened.bytes(), "") : bytes -> {};
-                    }
-                    copy(opened.body(), target, progress, startNanos);
-                    if (!hasEnd || target.bytes() == opened.bytes()) {
-                        return from;
-                    }
-                    throw new IOException("it broke off after " + target.bytes() + " of " + opened.bytes() + " bytes");
-                } catch (NotSharedException e) {
-                    throw e;
-                } catch (IOException e) {
-                    attempts = target.bytes() > before ? 1 : attempts + 1;
-                    if (attempts > 1 && !noOrigin && source.isGone()) {
-                        source = direct;
-                        attempts = 0;
-                        console.note("banyan: the node does not answer any more, so the server is asked directly");
-                        continue;
-                    }
-                    requireTime(startNanos);
-                    Waiting.pause(retries.failed(target.bytes(), System.nanoTime())
-                            .orElseThrow(() ->
-                                    new CommandFailedException("cannot fetch " + url + ": " + e.getMessage(), e)));
-                }
-            }
-        } finally {
-            if (progress != null) {
-                progress.close();
-            }
-        }
-    }
-
-    private void copy(InputStream body, ContentTarget target, Progress progress, long startNanos) throws IOException {
-        try (body) {
-            byte[] part = new byte[PART_BYTES];
-            for (int length = body.read(part); length >= 0; length = body.read(part)) {
-                target.write(part, length);
-                progress.reached(target.bytes());
-                requireTime(startNanos);
-            }
-        }
-    }
-
-    private void requireTime(long startNanos) {
-        if (System.nanoTime() - startNanos > timeout.toNanos()) {
-            throw new CommandFailedException("the file did not come within " + Format.seconds(timeout.toMillis() / 1e3)
-                    + " (--timeout); repeat the command, which goes on where this one was");
-        }
+        forgetFarewell();
+        console.note("banyan: downloading directly from the origin: " + reason);
+        Origin client = Origin.of(node.originSettingsOrDefaults(), netrc::login);
+        origin = client;
+        return new OriginSource(client, Origin.request(uri, options));
     }
 }

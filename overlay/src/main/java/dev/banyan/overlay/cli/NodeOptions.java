@@ -6,6 +6,7 @@ import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.origin.ContentStore;
 import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.tree.config.Section;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,11 @@ final class NodeOptions {
     Optional<ContentStore> store() {
         OriginSettings settings = originSettings();
         return settings.directory().map(directory -> new ContentStore(directory, settings.bytesMax()));
+    }
+
+    /** As {@link #originSettings}; without a configuration file, the defaults. */
+    OriginSettings originSettingsOrDefaults() {
+        return Files.isReadable(config) ? originSettings() : OriginSettings.defaults();
     }
 
     /** The node's download settings, with the proxy and CA variables of this process. */

@@ -2,11 +2,14 @@ package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.origin.ContentStore;
 import dev.banyan.overlay.origin.ContentStore.Item;
+import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.origin.core.SharingRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +50,7 @@ public final class StoreCommand {
     @Command(name = "list", description = "Prints what is there; what was used last comes last.")
     void list(@Option(names = "--json", description = "Print one JSON array.") boolean json) {
         Instant now = Instant.now();
-        List<Item> items = store().items();
+        List<Item> items = items(store());
         if (json) {
             console.printJson(items.stream()
                     .map(item -> new Kept(item.name(), item.key(), item.bytes(), item.whole(), age(item, now)))
@@ -80,14 +83,12 @@ public final class StoreCommand {
     /** Reads all content with a digest, and removes what has another one. */
     @Command(
             name = "verify",
-            description =
-                    "Reads everything whose digest is known, and removes what has another one: it is fetched again"
-                            + " when somebody asks. Fails if there was any.")
+            description = "Verify cached files against their digests and delete corrupt ones. Fails if there were any.")
     void verify() {
         ContentStore store = store();
         int right = 0;
         List<Item> wrong = new ArrayList<>();
-        List<Item> items = store.items();
+        List<Item> items = items(store);
         for (Item item : items) {
             ContentStore.Check check = check(store, item);
             if (check == ContentStore.Check.RIGHT) {
@@ -125,13 +126,19 @@ public final class StoreCommand {
             @Parameters(
                             paramLabel = "WHAT",
                             arity = "1..*",
-                            description = "The name, the digest or the URL, as 'banyan store list' prints it.")
+                            description = "A name or digest from 'banyan store list', or a URL.")
                     List<String> what) {
         ContentStore store = store();
-        List<Item> items = store.items();
-        for (String text : what) {
-            List<Item> meant =
-                    items.stream().filter(item -> isMeant(item, text)).toList();
+        List<Item> items = items(store);
+        SharingRules rules = node.originSettings().http().sharing();
+        for (String typed : what) {
+            Optional<HttpUrl> url = urlOf(typed);
+            String text = url.map(HttpUrl::toString).orElse(typed);
+            String key =
+                    url.filter(any -> !typed.contains("?#")).map(rules::address).orElse(typed);
+            List<Item> meant = items.stream()
+                    .filter(item -> isMeant(item, key) || item.key().equals(rules.upgradeKey(typed)))
+                    .toList();
             if (meant.isEmpty()) {
                 throw new CommandFailedException("nothing that is kept is called '" + text + "'; 'banyan store list"
                         + node.typed() + "' prints what there is");
@@ -141,6 +148,28 @@ public final class StoreCommand {
                 console.print("removed " + text + ", " + Format.bytes(item.bytes()));
             }
         }
+    }
+
+    private static Optional<HttpUrl> urlOf(String text) {
+        try {
+            return Optional.of(HttpUrl.parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The entries, with the keys that a node gives them when it upgrades the cache: those of earlier releases can hold secrets. */
+    private List<Item> items(ContentStore store) {
+        SharingRules rules = node.originSettings().http().sharing();
+        return store.items().stream()
+                .map(item -> new Item(
+                        item.path(),
+                        rules.upgradeKey(item.key()),
+                        item.name(),
+                        item.bytes(),
+                        item.used(),
+                        item.whole()))
+                .toList();
     }
 
     private static boolean isMeant(Item item, String text) {

@@ -2,184 +2,100 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.GrowingCopy;
 import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.fetch.core.DownloadFailure;
 import dev.banyan.overlay.origin.OriginContent;
+import dev.banyan.overlay.origin.OriginDownload;
 import dev.banyan.overlay.origin.OriginException;
 import dev.banyan.overlay.origin.Origins;
 import dev.banyan.overlay.origin.Retries;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Brings content from its server into a copy that others take meanwhile. Where the server breaks off it goes on with the rest. Runs on a
- * thread of its own.
- */
+/** Downloads content into a transfer, on a thread of its own, and tells the group that it is alive. */
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
-    /** How often the group hears that the fetch goes on. */
-    private static final Duration TELL_EVERY = Duration.ofMillis(200);
-    /** How long after the last byte it does. */
-    private static final Duration TELL_AFTER = Duration.ofMillis(500);
+    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+    /** Heartbeats stop this long after the last byte, so that another member can take over. */
+    private static final Duration SILENCE_MAX = Duration.ofMillis(500);
 
-    private static final int PART_BYTES = 64 * 1024;
+    /** Called on any thread, and not after {@link #abandon}. */
+    interface Listener {
+        void alive();
 
-    private final TransferId id;
-    private final OriginContent content;
-    private final Origins origins;
-    private final Retries retries;
-    private final Runnable goesOn;
-    private final Failure failed;
-
-    /** Hears why the content cannot be had. */
-    @FunctionalInterface
-    interface Failure {
-        /** @param isWrong whether the server gives something else than was asked for, and so will the next time */
-        void told(String reason, boolean isWrong);
+        void failed(DownloadFailure failure, IOException cause);
     }
+
+    private final TransferHeader header;
+    private final Origins origins;
+    private final OriginDownload download;
+    private final Listener listener;
 
     private volatile boolean abandoned;
     private volatile boolean over;
-    /** When something came last, or the server was first asked. */
-    private volatile long heardNanos;
-    /**
-     * Whether nothing has come yet, and the server has not failed either. Once it has, another member may have more luck: only bytes count from
-     * then on.
-     */
-    private volatile boolean awaitsFirst = true;
 
-    /**
-     * @param id of the transfer that brings the content to others
-     * @param retries of the content at this node
-     * @param goesOn called as long as something comes, or the first answer is waited for
-     * @param failed called with the reason if the content cannot be had; not after {@link #abandon}
-     */
-    Download(TransferId id, OriginContent content, Origins origins, Retries retries, Runnable goesOn, Failure failed) {
-        this.id = id;
-        this.content = content;
+    Download(TransferHeader header, OriginContent content, Origins origins, Retries retries, Listener listener) {
+        this.header = header;
         this.origins = origins;
-        this.retries = retries;
-        this.goesOn = goesOn;
-        this.failed = failed;
+        this.download = origins.download(content, retries);
+        this.listener = listener;
     }
 
-    TransferId id() {
-        return id;
+    /** Of the transfer that carries the content. */
+    TransferHeader header() {
+        return header;
     }
 
-    /** Fills the copy; returns at once. */
+    /** Starts filling the copy; returns at once. */
     void begin(GrowingCopy copy) {
-        heardNanos = System.nanoTime();
-        watch();
+        heartbeat();
         origins.blocking().execute(() -> run(copy));
     }
 
-    /** Another member fetches it by now, or nobody wants it any more. */
+    /** Stops the download without reporting a failure. Never blocks. */
     void abandon() {
         abandoned = true;
+        download.cancel();
     }
 
     private void run(GrowingCopy copy) {
         try {
-            fill(copy);
+            download.run(copy.resume(), copy::append);
+        } catch (OriginException e) {
+            fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
         } catch (StoreException e) {
-            fail(copy, String.valueOf(e.getMessage()), e.kind() == StoreException.Kind.SOURCE_CHANGED);
+            fail(copy, copy.isWrong() ? DownloadFailure.WRONG_CONTENT : DownloadFailure.CACHE, e);
         } catch (IOException e) {
-            fail(copy, String.valueOf(e.getMessage()), false);
+            fail(copy, DownloadFailure.OUTAGE, e);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "{} cannot be fetched because of an error in this program",
-                    content.request().name(),
-                    e);
-            fail(copy, "internal error: " + e, false);
+            LOG.error("the download of {} failed with an internal error", header.fileName(), e);
+            fail(copy, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
         } finally {
             over = true;
         }
     }
 
-    private void fail(GrowingCopy copy, String reason, boolean isWrong) {
+    private void fail(GrowingCopy copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
-            // First, since the transfer ends with its copy, and this fetch would count as another member's by then.
-            failed.told(reason, isWrong);
-            copy.fail(reason);
+            // First, because the transfer ends with its copy.
+            listener.failed(failure, cause);
+            copy.fail(String.valueOf(cause.getMessage()));
         }
     }
 
-    private void fill(GrowingCopy copy) throws IOException {
-        long position = copy.resume();
-        while (!copy.isWhole() && !abandoned) {
-            try {
-                position = fill(copy, position);
-                if (position < content.bytes()) {
-                    throw new OriginBrokeOff(position, content.bytes());
-                }
-            } catch (StoreException e) {
-                throw e;
-            } catch (IOException e) {
-                awaitsFirst = false;
-                position = copy.position();
-                boolean isPassing = !(e instanceof OriginException known) || known.isPassing();
-                Optional<Duration> wait = isPassing ? retries.failed(position, System.nanoTime()) : Optional.empty();
-                if (abandoned || wait.isEmpty()) {
-                    throw e;
-                }
-                LOG.info(
-                        "{}: {}; the server is asked again from byte {} on",
-                        content.request().name(),
-                        e.getMessage(),
-                        position);
-                pause(wait.get());
-            }
-        }
-    }
-
-    private static final class OriginBrokeOff extends IOException {
-        private static final long serialVersionUID = 1;
-
-        OriginBrokeOff(long position, long bytes) {
-            super("the server broke off after " + position + " of " + bytes + " bytes");
-        }
-    }
-
-    private long fill(GrowingCopy copy, long from) throws IOException {
-        try (InputStream open = from == 0 && content.representation().identity().isEmpty()
-                ? origins.origin().get(content.request()).body().orElseThrow()
-                : origins.origin().open(content, from)) {
-            byte[] part = new byte[PART_BYTES];
-            for (int length = open.read(part); length >= 0 && !abandoned; length = open.read(part)) {
-                heardNanos = System.nanoTime();
-                awaitsFirst = false;
-                copy.append(part, length);
-            }
-        }
-        return copy.position();
-    }
-
-    private static void pause(Duration time) throws IOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(time.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    /** Tells the group that the fetch goes on. A server that is silent for longer loses it to another member. */
-    private void watch() {
+    private void heartbeat() {
         if (over || abandoned) {
             return;
         }
-        long silentNanos = System.nanoTime() - heardNanos;
-        if (awaitsFirst || silentNanos < TELL_AFTER.toNanos()) {
-            goesOn.run();
+        if (download.isAlive(SILENCE_MAX)) {
+            listener.alive();
         }
-        CompletableFuture.delayedExecutor(TELL_EVERY.toMillis(), TimeUnit.MILLISECONDS, origins.blocking())
-                .execute(this::watch);
+        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, origins.blocking())
+                .execute(this::heartbeat);
     }
 }

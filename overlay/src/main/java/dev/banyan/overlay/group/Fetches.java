@@ -3,14 +3,12 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
-import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.GrowingCopy;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.SourceFile;
+import dev.banyan.overlay.bulk.directory.TransferDirectory;
 import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.store.StoredName;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
@@ -18,393 +16,245 @@ import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.fetch.core.DownloadFailure;
+import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.fetch.core.FetchCore;
+import dev.banyan.overlay.fetch.core.FetchEffect;
+import dev.banyan.overlay.fetch.core.FetchRequest;
+import dev.banyan.overlay.origin.CachedFile;
 import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.NotSharedException;
 import dev.banyan.overlay.origin.OriginContent;
-import dev.banyan.overlay.origin.OriginException;
 import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.origin.SharedCopy;
+import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Content from outside the group that clients of this node want: it comes from the node's store, from members that have it or fetch it, or
- * from its server, if the group has this node fetch it. On the group's event loop, except where noted.
- */
+/** The shell of {@link FetchCore}: runs its downloads and transfers. On the group's event loop, except where noted. */
 final class Fetches {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
-
-    /** Most content that is on its way to this node at a time. */
-    private static final int WANTED_MAX = 256;
-    /** How long a client waits that wants only what members have. */
-    private static final Duration GROUP_ONLY = Duration.ofSeconds(2);
 
     private final GroupLoop group;
     private final GroupHost host;
     private final GroupTransfers transfers;
-    private final Preloads preloads;
-    private final Inquiries inquiries;
     private final Origins origins;
-    private final WantedContents wanted = new WantedContents();
-    private final RefusedContents refused = new RefusedContents();
+    private final FetchCore core;
+    private final Inquiries inquiries;
+    private final FetchRequests requests;
+    private final Preloads preloads;
+    /** By the name of the cache entry; any thread may read it. */
+    private final Map<String, Wanted> wanted = new ConcurrentHashMap<>();
+    /** Cached content that is announced and whose transfer has not started. */
+    private final Map<TransferId, CachedFile> serving = new HashMap<>();
 
-    /** Content of the store that this node gives to the group, by transfer. */
-    private final Map<TransferId, SourceFile> given = new HashMap<>();
-
-    private final AtomicLong singles = new AtomicLong();
-
-    /** @param orders takes what the application wants of transfers later */
+    /** @param orders takes later commands of the application for transfers */
     Fetches(GroupLoop group, GroupHost host, GroupTransfers transfers, Consumer<GroupCommand> orders) {
         this.group = group;
         this.host = host;
         this.transfers = transfers;
-        this.preloads = new Preloads(this, group, host, transfers, orders);
-        this.inquiries = new Inquiries(group, transfers);
         this.origins = host.origins();
+        this.core = new FetchCore(host.self());
+        this.inquiries = new Inquiries(group, transfers);
+        this.requests = new FetchRequests(this, group, origins);
+        this.preloads = new Preloads(this, group, host, transfers, orders);
     }
 
-    // ---- what clients ask
+    /** Where clients request content. Any thread. */
+    FetchRequests requests() {
+        return requests;
+    }
 
     /** See {@link dev.banyan.overlay.Group#fetch}. Any thread. */
     CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return begin(uri, options, null).thenApply(content -> content);
+        return requests.fetch(uri, options);
     }
 
-    /** Brings content to other members; see {@link dev.banyan.overlay.Group#preload}. Any thread. */
+    /** See {@link FetchRequests#kept}. Any thread. */
+    CompletionStage<FetchedContent> kept(String key) {
+        return requests.kept(key);
+    }
+
+    /** Where clients preload content. Any thread. */
     Preloads preloads() {
         return preloads;
     }
 
-    /** @param preload who else is to get it as soon as this node fetches it; null for nobody. Any thread. */
-    CompletionStage<GrowingContent> begin(URI uri, FetchOptions options, Wanted.@Nullable Preload preload) {
-        if (options.onlyFromGroup() && options.digest().isPresent()) {
-            return kept(options.digest().get());
-        }
-        ContentStore store = store();
-        return CompletableFuture.supplyAsync(() -> look(uri, options, store), origins.blocking())
-                .thenCompose(found -> found.content != null
-                        ? CompletableFuture.completedFuture(found.content)
-                        : take(Objects.requireNonNull(found.wanted), preload, store));
-    }
-
-    private ContentStore store() {
-        return origins.store()
-                .orElseThrow(() -> new OverlayException("this node has no place for what it fetches: set"
-                        + " banyan.origin.directory, or banyan.state-directory"));
-    }
-
-    private static OverlayException notShared(String name, String why) {
-        return new OverlayException("the group cannot share " + name + ": " + why, new NotSharedException(why));
-    }
+    // ---- clients
 
     /**
-     * Content that this node or another member keeps, whatever its server says. Any thread.
+     * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
      *
-     * @return fails if nobody has it
+     * @param limit of a download, in bits per second
+     * @return empty if the content has entered the cache meanwhile
      */
-    CompletionStage<GrowingContent> kept(String key) {
-        Function<ContentStore.Kept, GrowingContent> found = kept -> whole(key, key, kept);
-        return find(key, found, () -> unlessNamed(OriginFetch.requireKey(key), found, answer -> ask(key, answer)));
-    }
-
-    /** The content of the store, or else what the other way brings. Any thread. */
-    private CompletionStage<GrowingContent> find(
-            String key,
-            Function<ContentStore.Kept, GrowingContent> found,
-            Supplier<CompletionStage<GrowingContent>> otherwise) {
-        ContentStore store = store();
-        return CompletableFuture.supplyAsync(() -> store.find(key).map(found), origins.blocking())
-                .thenCompose(
-                        there -> there.isPresent() ? CompletableFuture.completedFuture(there.get()) : otherwise.get());
-    }
-
-    /**
-     * Goes on with content that was not in the store when the caller looked. It may have got its name there since: then this looks again.
-     * The check and {@code otherwise} are one turn of the loop, so that no content gets its name between them. Any thread.
-     *
-     * @param otherwise runs on the loop, and completes what it is given
-     */
-    private CompletionStage<GrowingContent> unlessNamed(
-            String key,
-            Function<ContentStore.Kept, GrowingContent> found,
-            Consumer<CompletableFuture<GrowingContent>> otherwise) {
-        CompletionStage<CompletionStage<GrowingContent>> way = group.ask(chosen -> {
-            Wanted known = wanted.get(key);
-            if (known != null && known.named) {
-                chosen.complete(find(key, found, () -> {
-                    group.later(() -> forgetRemoved(known));
-                    return unlessNamed(key, found, otherwise);
-                }));
-            } else {
-                CompletableFuture<GrowingContent> answer = new CompletableFuture<>();
-                otherwise.accept(answer);
-                chosen.complete(answer);
-            }
-        });
-        return way.thenCompose(content -> content);
-    }
-
-    /** Somebody has removed whole content from the store. */
-    private void forgetRemoved(Wanted want) {
-        if (wanted.has(want)) {
-            forget(want);
-            transfers.tell((directory, now) -> directory.release(now, want.key));
+    Optional<SharedCopy> join(FetchRequest request, OriginContent content, long limit, Wanted.@Nullable Preload preload)
+            throws SharedCopy.Failure {
+        String key = request.key();
+        Optional<FetchCore.Rejection> rejection = group.isOver()
+                ? Optional.of(new FetchCore.Rejection(GroupLoop.LEFT, Fallback.NONE))
+                : core.rejection(now(), request);
+        if (core.isCached(key) || (rejection.isPresent() && find(key) == null)) {
+            store().space().release(key);
         }
+        if (core.isCached(key)) {
+            return Optional.empty();
+        }
+        if (rejection.isPresent()) {
+            throw failure(
+                    content.request().name(),
+                    rejection.get().reason(),
+                    rejection.get().fallback(),
+                    null);
+        }
+        Wanted want = Objects.requireNonNullElseGet(
+                find(key), () -> add(key, content.request().name(), request.bytes()));
+        if (want.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
+            want.content = content;
+            want.limit = limit;
+        }
+        want.preload = want.preload == null ? preload : want.preload;
+        apply(core.request(now(), request));
+        return Optional.of(want.growth);
     }
 
-    private void ask(String key, CompletableFuture<GrowingContent> answer) {
-        Wanted present = wanted.get(key);
-        if (present == null) {
+    /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
+    void inquire(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        Wanted want = find(key);
+        if (want == null) {
             inquiries.ask(key, answer);
         } else {
-            answer.complete(content(present));
+            answer.complete(core.isCached(key) ? Optional.empty() : Optional.of(want.growth));
         }
     }
 
-    private GrowingContent whole(String key, String name, ContentStore.Kept kept) {
-        Growth whole = new Growth(kept.bytes());
-        whole.whole();
-        return new GrowingContent(key, name, whole, kept.path(), origins, () -> From.STORE);
+    /** Whether a file of the cache is being written or read. Any thread. */
+    boolean isInUse(Path file) {
+        Wanted want = wanted.get(ContentStore.nameOf(file));
+        return want != null && want.growth.isInUse();
     }
 
-    private GrowingContent content(Wanted want) {
-        boolean isHere = want.growth.isWhole();
-        return new GrowingContent(
-                want.key,
-                want.name,
-                want.growth,
-                store().path(want.key),
-                origins,
-                () -> isHere ? From.STORE : want.from);
+    /** Complete content has left the cache. Any thread. */
+    void evicted(String key) {
+        later(() -> core.evicted(key));
     }
 
-    /** One of both is set. */
-    private record Found(
-            @Nullable GrowingContent content, @Nullable Wanted wanted) {}
-
-    /** Blocks. */
-    private Found look(URI uri, FetchOptions options, ContentStore store) {
-        try {
-            OriginContent content = origins.origin().look(uri, options);
-            if (content.bytes() == OriginContent.UNKNOWN) {
-                throw notShared(
-                        content.request().name(),
-                        "the server does not tell how long the file is; fetch it directly, and send it as a stream");
-            }
-            // What nobody can tell from other content at the same address, nobody can share.
-            String key = content.representation()
-                    .cacheKey()
-                    .orElseGet(() -> content.request() + " " + host.self() + "/" + singles.incrementAndGet());
-            Optional<ContentStore.Kept> there = store.find(key).filter(kept -> kept.bytes() == content.bytes());
-            if (there.isPresent()) {
-                return new Found(whole(key, content.request().name(), there.get()), null);
-            }
-            // Throws if no member can be told of it.
-            OriginFetch.requireKey(key);
-            header(content.request().name(), content.bytes(), Takers.ALL, new OriginFetch(key, 1));
-            Optional<String> noRoom = store.makeRoom(key, content.bytes(), this::isInUse, this::removed);
-            if (noRoom.isPresent()) {
-                throw notShared(content.request().name(), noRoom.get());
-            }
-            store.label(key, content.request().name());
-            Wanted want = new Wanted(key, content.request().name(), content.bytes(), content);
-            want.options = options;
-            return new Found(null, want);
-        } catch (OriginException | IllegalArgumentException e) {
-            throw new OverlayException(String.valueOf(e.getMessage()), e);
-        }
+    /** Ends a download of this node for an operator. Any thread. */
+    void cancel(TransferId id, String reason) {
+        group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(now(), header, reason))));
     }
 
-    private boolean isInUse(Path file) {
-        Wanted known = wanted.of(file);
-        return known != null && known.growth.isInUse();
+    /** This node has left the group. */
+    void close(String reason) {
+        apply(core.close(reason));
+        inquiries.close(reason);
     }
 
-    /** A file had to go: nobody is to take it from here any more. */
-    private void removed(Path file) {
-        Wanted known = wanted.of(file);
-        if (known != null) {
-            group.later(() -> transfers.tell((directory, now) -> directory.release(now, known.key)));
-        }
-    }
+    // ---- the group
 
-    private CompletionStage<GrowingContent> take(Wanted mine, Wanted.@Nullable Preload preload, ContentStore store) {
-        Function<ContentStore.Kept, GrowingContent> found = kept -> {
-            store.release(mine.key);
-            return whole(mine.key, mine.name, kept);
-        };
-        return unlessNamed(mine.key, found, begun -> take(mine, preload, store, begun));
-    }
-
-    private void take(
-            Wanted mine,
-            Wanted.@Nullable Preload preload,
-            ContentStore store,
-            CompletableFuture<GrowingContent> begun) {
-        Wanted present = wanted.get(mine.key);
-        String refusal = refusal(mine.key, present == null);
-        if (refusal != null) {
-            if (present == null) {
-                store.release(mine.key);
-            }
-            begun.completeExceptionally(new OverlayException(refusal));
-            return;
-        }
-        Wanted want = present == null ? mine : present;
-        want.content = want.content == null ? mine.content : want.content;
-        want.preload = want.preload == null ? preload : want.preload;
-        begun.complete(content(want));
-        if (!want.growth.isWhole()) {
-            begin(want, store, mine.options.onlyFromGroup());
-        }
-    }
-
-    /** Why content cannot be had now; null if it can. */
-    private @Nullable String refusal(String key, boolean isNew) {
-        if (group.isOver()) {
-            return "this node is not in the group any more";
-        }
-        String known = refused.reason(key, host.nanoClock().getAsLong());
-        if (known != null) {
-            return known;
-        }
-        return isNew && wanted.comingCount() >= WANTED_MAX
-                ? "this node fetches " + WANTED_MAX + " files already; try again when some have come"
-                : null;
-    }
-
-    private void begin(Wanted want, ContentStore store, boolean onlyFromGroup) {
-        wanted.add(want, store.path(want.key));
-        inquiries.found(content(want));
-        want.mayFetch |= !onlyFromGroup;
-        transfers.tell((directory, now) -> want.preload == null
-                ? directory.want(now, want.key, !onlyFromGroup)
-                : directory.preload(now, want.key));
-        if (onlyFromGroup) {
-            requireTaken(want, "no member has it, and it was not to be fetched");
-        }
-    }
-
-    /** Content that this node is not to fetch must soon come from a member. */
-    private void requireTaken(Wanted want, String otherwise) {
-        group.loop()
-                .schedule(
-                        () -> group.run(() -> {
-                            boolean isWaiting = wanted.has(want) && !want.growth.isWhole();
-                            if (isWaiting && want.from == From.UNDECIDED && !want.mayFetch) {
-                                fail(want, otherwise);
-                            }
-                        }),
-                        GROUP_ONLY.toNanos(),
-                        TimeUnit.NANOSECONDS);
-    }
-
-    private void fail(Wanted want, String reason) {
-        if (forget(want)) {
-            transfers.tell((directory, now) -> directory.unwant(now, want.key));
-        }
-        want.growth.failed(new OverlayException("cannot fetch " + want.name + ": " + reason));
-    }
-
-    private boolean forget(Wanted want) {
-        origins.store().ifPresent(store -> store.release(want.key));
-        return wanted.remove(want);
-    }
-
-    // ---- what the group decides
-
-    /** Another member begins to fetch content: if it is in the store here, this node can give it to the group. */
+    /** Another member is about to download content that this node may have cached. */
     void look(String key) {
-        ContentStore store = origins.store().orElse(null);
-        if (store == null || wanted.get(key) != null) {
-            return;
-        }
-        origins.blocking().execute(() -> {
-            if (Files.isRegularFile(store.path(key))) {
-                group.later(() -> transfers.tell((directory, now) -> directory.keeps(now, key)));
-            }
-        });
+        origins.store()
+                .ifPresent(store -> origins.blocking().execute(() -> {
+                    if (store.has(key)) {
+                        later(() -> core.foundInCache(key));
+                    }
+                }));
     }
 
-    /** This node is to fetch it, or to give it from its store. */
+    /** This node is to supply the content. */
     void fetch(DirectoryEffect.FetchOrigin effect) {
-        Wanted want = wanted.get(effect.key());
-        OriginContent content = want == null ? null : want.content;
-        if (want == null || content == null) {
-            origins.blocking().execute(() -> give(effect));
-            return;
-        }
-        Wanted.Preload preload = want.preload;
-        TransferHeader header = header(
-                want.name,
-                content.bytes(),
-                preload == null ? Takers.ALL : preload.takers(),
-                new OriginFetch(effect.key(), effect.grant(), preload != null));
-        want.from = From.ORIGIN;
-        if (want.download != null) {
-            want.download.abandon();
-        }
-        want.download = new Download(
-                header.id(),
-                content,
-                origins,
-                want.growth.retries(),
-                () -> group.later(() -> transfers.tell((directory, now) -> directory.fetching(now, want.key))),
-                (reason, isWrong) -> group.later(() -> brokeOff(want, header.id(), reason, isWrong)));
-        long limit = want.options.limitBitsPerSecond();
-        group.later(() -> {
-            if (!isFetching(want, header.id())) {
-                LOG.debug("{} is not fetched any more", want.key);
-            } else if (preload != null) {
-                want.preload = null;
-                preloads.send(null, header, preload);
-            } else {
-                transfers.tell((directory, now) -> directory.send(now, header, limit, Optional.empty()));
-            }
-        });
+        apply(core.granted(effect.key(), effect.grant()));
     }
 
-    /** Whether nothing has ended the fetch, or begun another, since it was decided. */
-    private boolean isFetching(Wanted want, TransferId id) {
-        return wanted.has(want) && want.isFetchedIn(id);
-    }
-
-    /** Blocks. */
-    private void give(DirectoryEffect.FetchOrigin effect) {
-        Path path = origins.store().orElseThrow().path(effect.key());
-        SourceFile file;
-        try {
-            file = SourceFile.open(path, FileOpener.SYSTEM);
-        } catch (StoreException e) {
-            // It had to go meanwhile: whoever fetches it goes on.
-            LOG.debug("{} is not kept any more", effect.key(), e);
-            return;
+    /** A transfer starts here. Returns where its content goes; null if it is no download, or is not stored. */
+    @Nullable
+    Growth growth(TransferHeader header) {
+        if (header.origin().isEmpty()) {
+            return null;
         }
-        TransferHeader header =
-                header("kept content", file.sizeBytes(), Takers.ALL, new OriginFetch(effect.key(), effect.grant()));
-        group.later(() -> {
-            given.put(header.id(), file);
-            transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
-            transfers.tell((directory, now) -> directory.fetched(now, effect.key()));
-        });
+        apply(core.started(header, whyNotStored(header).isEmpty()));
+        if (core.role(header) == FetchCore.Role.PASS_ON) {
+            return null;
+        }
+        return Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header)).growth;
     }
 
-    /** Of a transfer of this node with fetched content. Any thread. */
+    /** Runs a transfer after {@link #growth}. */
+    TransferRunner start(DirectoryEffect.Start effect, TransferCore transfer, TransferListener listener) {
+        TransferHeader header = effect.header();
+        CachedFile cached = serving.remove(header.id());
+        if (cached != null) {
+            return host.transfers().send(transfer, cached, listener);
+        }
+        FetchCore.Role role = core.role(header);
+        if (role == FetchCore.Role.PASS_ON) {
+            String reason = whyNotStored(header).orElse("it is not cached here");
+            LOG.warn(
+                    "{} from {} is not cached here: {}",
+                    header.fileName(),
+                    header.source().name(),
+                    reason);
+            return host.transfers().relay(transfer, reason, listener);
+        }
+        Wanted want = require(FetchCore.keyOf(header));
+        if (role == FetchCore.Role.DOWNLOAD) {
+            Download download = Objects.requireNonNull(want.download);
+            return host.transfers().fetch(transfer, store().directory(), download::begin, listener);
+        }
+        want.growth.comesFrom(From.GROUP);
+        return host.transfers().receive(transfer, store().directory(), want.room, listener);
+    }
+
+    private Optional<String> whyNotStored(TransferHeader header) {
+        if (origins.store().isEmpty()) {
+            return Optional.of("banyan.origin.directory is not set");
+        }
+        return store().space().accepts(header.fileBytes())
+                ? Optional.empty()
+                : Optional.of("it has " + header.fileBytes() + " bytes, more than banyan.origin.limit");
+    }
+
+    /** A transfer of this node cannot start. */
+    void refused(TransferId id, String reason) {
+        CachedFile cached = serving.remove(id);
+        if (cached != null) {
+            host.transfers().abandon(cached);
+        }
+        downloadIn(id).ifPresent(header -> apply(core.downloadRefused(header, reason)));
+    }
+
+    /** The state of this node in a transfer of downloaded content has changed. */
+    void stateChanged(TransferHeader header, MemberState state) {
+        String key = FetchCore.keyOf(header);
+        apply(core.stateChanged(header, state));
+        if (core.isCached(key)) {
+            store().space().release(key);
+            require(key).growth.named();
+        }
+    }
+
+    /** A transfer of downloaded content has ended here. */
+    void ended(TransferHeader header, DirectoryEffect.End end) {
+        apply(core.ended(now(), header, end));
+    }
+
+    /** The header of a new transfer of this node. Any thread. */
     TransferHeader header(String name, long bytes, Takers takers, OriginFetch fetch) {
         GroupSettings settings = host.settings();
         TransferId id = new TransferId(
@@ -425,183 +275,203 @@ final class Fetches {
                 Optional.of(fetch));
     }
 
-    /** The fetch of this node has failed for good. */
-    private void brokeOff(Wanted want, TransferId id, String reason, boolean isWrong) {
-        if (want.isFetchedIn(id)) {
-            want.download = null;
-            if (isWrong) {
-                refuse(want, reason);
-            }
-            fail(want, reason);
-        }
-    }
+    // ---- what the core tracks
 
-    /** Takes part in the transfer of fetched content, as who fetches it or as one of those that take it. */
-    TransferRunner start(DirectoryEffect.Start effect, TransferCore core, TransferListener listener) {
-        TransferHeader header = effect.header();
-        Wanted want = wanted.get(keyOf(header));
-        Optional<Path> directory = origins.store().map(ContentStore::directory);
-        SourceFile kept = given.get(header.id());
-        if (kept != null) {
-            return host.transfers().send(core, kept, listener);
-        }
-        Download download = want == null ? null : want.download;
-        if (header.source().equals(host.self()) && download != null) {
-            return host.transfers().fetch(core, directory.orElseThrow(), download::begin, listener);
-        }
-        if (want == null) {
-            // There is no place for it here: others get it through this node all the same.
-            return host.transfers().relay(core, noPlace(header).orElse("it is not kept here"), listener);
-        }
-        want.from = From.GROUP;
-        return host.transfers().receive(core, directory.orElseThrow(), want.room, listener);
-    }
-
-    private static String keyOf(TransferHeader header) {
-        return header.origin().orElseThrow().key();
-    }
-
-    /**
-     * Where the bytes of a transfer go as they come, for clients that wait for them or come later; null if they are not kept, or are here
-     * already.
-     */
-    @Nullable
-    Growth growth(TransferHeader header) {
-        if (header.origin().isEmpty()) {
-            return null;
-        }
-        Wanted want = wanted.get(keyOf(header));
-        if (want == null && !header.source().equals(host.self())) {
-            want = preloaded(header);
-        }
-        return want == null ? null : want.growth;
-    }
-
-    /** Nobody here has asked for it: another member has it brought here. @return null if there is no place for it */
-    private @Nullable Wanted preloaded(TransferHeader header) {
-        Optional<String> noPlace = noPlace(header);
-        if (noPlace.isPresent()) {
-            LOG.warn(
-                    "{} is not kept here, where {} brings it: {}",
-                    header.fileName(),
-                    header.source().name(),
-                    noPlace.get());
-            return null;
-        }
-        ContentStore store = store();
-        Wanted want = new Wanted(keyOf(header), header.fileName(), header.fileBytes(), null);
-        wanted.add(want, store.path(want.key));
+    private Wanted addUnrequested(TransferHeader header) {
+        String key = FetchCore.keyOf(header);
+        Wanted want = add(key, header.fileName(), header.fileBytes());
         want.room = CompletableFuture.runAsync(
-                () -> {
-                    store.makeRoom(want.key, want.growth.bytes(), this::isInUse, this::removed)
-                            .ifPresent(why -> LOG.warn("{} comes all the same: {}", want.name, why));
-                    store.label(want.key, want.name);
-                },
+                () -> requests.reserve(key, want.name, header.fileBytes())
+                        .ifPresent(reason -> LOG.warn("{} is received although {}", want.name, reason)),
                 origins.blocking());
-        inquiries.found(content(want));
         return want;
     }
 
-    /** Why this node cannot keep the content at all; empty if it can. */
-    private Optional<String> noPlace(TransferHeader header) {
-        if (origins.store().isEmpty()) {
-            return Optional.of("banyan.origin.directory is not set");
-        }
-        return origins.store().get().takes(header.fileBytes())
-                ? Optional.empty()
-                : Optional.of("it has " + header.fileBytes() + " bytes, more than banyan.origin.limit");
+    private Wanted add(String key, String name, long bytes) {
+        GrowthNews news = new GrowthNews(key);
+        Wanted want = new Wanted(name, new Growth(store(), key, bytes, news));
+        news.want = want;
+        wanted.put(StoredName.of(key), want);
+        inquiries.found(key, want.growth);
+        return want;
     }
 
-    /** A transfer of this node cannot begin. */
-    void refused(TransferId id, String reason) {
-        SourceFile kept = given.remove(id);
-        if (kept != null) {
-            host.transfers().abandon(kept);
+    private @Nullable Wanted find(String key) {
+        return wanted.get(StoredName.of(key));
+    }
+
+    private Wanted require(String key) {
+        return Objects.requireNonNull(find(key), "the core tracks only content that was added");
+    }
+
+    private Optional<TransferHeader> downloadIn(TransferId id) {
+        return wanted.values().stream()
+                .flatMap(want -> Optional.ofNullable(want.download).stream())
+                .map(Download::header)
+                .filter(header -> header.id().equals(id))
+                .findFirst();
+    }
+
+    private ContentStore store() {
+        return origins.store().orElseThrow();
+    }
+
+    private long now() {
+        return host.nanoClock().getAsLong();
+    }
+
+    private static SharedCopy.Failure failure(
+            String name, String reason, Fallback fallback, @Nullable Throwable cause) {
+        return new SharedCopy.Failure(
+                fallback == Fallback.NONE ? "cannot fetch " + name + ": " + reason : reason, fallback, cause);
+    }
+
+    private void later(Supplier<List<FetchEffect>> input) {
+        group.later(() -> apply(input.get()));
+    }
+
+    private void apply(List<FetchEffect> effects) {
+        apply(effects, null);
+    }
+
+    /** Calls to the directory come last, because it can answer at once with the core's next input. */
+    private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
+        EffectRunner runner = new EffectRunner(cause);
+        effects.forEach(effect -> effect.accept(runner));
+        runner.calls.forEach(transfers::tell);
+    }
+
+    /** Ignores news of content that the core has forgotten, whose key may belong to a new request by now. */
+    private final class GrowthNews implements Growth.Owner {
+        private final String key;
+        private @Nullable Wanted want;
+
+        GrowthNews(String key) {
+            this.key = key;
         }
-        Wanted want = wanted.fetchedIn(id);
-        if (want != null) {
+
+        private void tell(Supplier<List<FetchEffect>> input) {
+            later(() -> Objects.equals(find(key), want) ? input.get() : List.of());
+        }
+
+        @Override
+        public void completed() {
+            tell(() -> core.completed(key));
+        }
+
+        @Override
+        public void damaged() {
+            tell(() -> core.damaged(key));
+        }
+
+        @Override
+        public void receivedWrongContent(String reason) {
+            tell(() -> core.receivedWrongContent(now(), key, reason));
+        }
+    }
+
+    private record DownloadNews(Fetches fetches, TransferHeader header) implements Download.Listener {
+        @Override
+        public void alive() {
+            fetches.later(() -> fetches.core.downloadAlive(header));
+        }
+
+        @Override
+        public void failed(DownloadFailure failure, IOException cause) {
+            String reason = String.valueOf(cause.getMessage());
+            fetches.group.later(
+                    () -> fetches.apply(fetches.core.downloadFailed(fetches.now(), header, failure, reason), cause));
+        }
+    }
+
+    private final class EffectRunner implements FetchEffect.Visitor {
+        final Deque<TransferDirectory.Call> calls = new ArrayDeque<>();
+        private final @Nullable IOException cause;
+
+        EffectRunner(@Nullable IOException cause) {
+            this.cause = cause;
+        }
+
+        @Override
+        public void tellDirectory(FetchEffect.TellDirectory effect) {
+            calls.add(effect.call());
+        }
+
+        @Override
+        public void startDownload(FetchEffect.StartDownload effect) {
+            Wanted want = require(effect.key());
+            OriginContent content = Objects.requireNonNull(want.content);
+            Wanted.Preload preload = effect.preloads() ? want.preload : null;
+            TransferHeader header = header(
+                    want.name,
+                    content.bytes(),
+                    preload == null ? Takers.ALL : preload.takers(),
+                    new OriginFetch(effect.key(), effect.grant(), preload != null));
+            want.growth.comesFrom(From.ORIGIN);
+            want.download = new Download(
+                    header, content, origins, want.growth.retries(), new DownloadNews(Fetches.this, header));
+            group.later(() -> {
+                if (core.isDownload(header) && preload != null) {
+                    want.preload = null;
+                    preloads.send(null, header, preload);
+                } else if (core.isDownload(header)) {
+                    transfers.tell((directory, now) -> directory.send(now, header, want.limit, Optional.empty()));
+                }
+            });
+        }
+
+        @Override
+        public void stopDownload(FetchEffect.StopDownload effect) {
+            Wanted want = require(effect.key());
+            Objects.requireNonNull(want.download).abandon();
             want.download = null;
-            fail(want, reason);
+        }
+
+        @Override
+        public void serveCached(FetchEffect.ServeCached effect) {
+            origins.store().ifPresent(store -> origins.blocking().execute(() -> serve(store, effect)));
+        }
+
+        @Override
+        public void fail(FetchEffect.Fail effect) {
+            Wanted want = require(effect.key());
+            want.growth.fail(failure(want.name, effect.reason(), effect.fallback(), cause));
+        }
+
+        @Override
+        public void forget(FetchEffect.Forget effect) {
+            wanted.remove(StoredName.of(effect.key()));
+            store().space().release(effect.key());
+        }
+
+        @Override
+        public void wake(FetchEffect.Wake effect) {
+            var unused = group.loop()
+                    .schedule(
+                            () -> group.run(() -> apply(core.tick(now()))), effect.delayNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    /** An operator wants no more of what this node fetches: its clients hear the reason, also if they ask again at once. Any thread. */
-    void cancel(TransferId id, String reason) {
-        group.later(() -> {
-            Wanted want = wanted.fetchedIn(id);
-            if (want != null) {
-                refuse(want, reason);
-                transfers.tell((directory, now) -> directory.end(now, id, reason));
-            }
+    /** Blocks. */
+    private void serve(ContentStore store, FetchEffect.ServeCached effect) {
+        String key = effect.key();
+        CachedFile file;
+        try {
+            file = store.open(key, () -> evicted(key));
+        } catch (StoreException e) {
+            // The grant lapses, and a member that waits for the content downloads it.
+            LOG.debug("{} is no longer cached", key, e);
+            return;
+        }
+        TransferHeader header =
+                header("cached content", file.sizeBytes(), Takers.ALL, new OriginFetch(key, effect.grant()));
+        boolean taken = group.later(() -> {
+            serving.put(header.id(), file);
+            transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
+            transfers.tell((directory, now) -> directory.fetched(now, key));
         });
-    }
-
-    private void refuse(Wanted want, String reason) {
-        refused.add(
-                want.key,
-                "cannot fetch " + want.name + ": " + reason,
-                host.nanoClock().getAsLong());
-    }
-
-    /** How far a transfer of fetched content is here. */
-    void stateChanged(TransferHeader header, MemberState state) {
-        Wanted want = wanted.get(keyOf(header));
-        if (want == null || !state.isFinal()) {
-            return;
+        if (!taken) {
+            file.close();
         }
-        want.named = state instanceof MemberState.Verified;
-        origins.store().ifPresent(store -> store.release(want.key));
-        if (state instanceof MemberState.Failed failed) {
-            boolean isOwn = header.source().equals(host.self());
-            if (!isOwn) {
-                fail(want, failed.reason());
-            }
-            return;
-        }
-        transfers.tell((directory, now) ->
-                want.from == From.ORIGIN ? directory.fetched(now, want.key) : directory.unwant(now, want.key));
-    }
-
-    /**
-     * A transfer has ended here. What has come whole lies in the store from now on; the rest may come from another member.
-     *
-     * @param goesOn whether another transfer may bring it
-     */
-    void ended(TransferHeader header, String reason, boolean goesOn) {
-        given.remove(header.id());
-        Wanted want = wanted.get(keyOf(header));
-        if (want == null) {
-            return;
-        }
-        boolean isOwn = want.isFetchedIn(header.id());
-        if (want.download != null && isOwn) {
-            want.download.abandon();
-            want.download = null;
-        }
-        if (want.growth.isWhole()) {
-            forget(want);
-        } else if (isOwn && !goesOn || GrowingCopy.isWrong(reason)) {
-            fail(want, reason);
-        } else if (!want.mayFetch) {
-            want.from = From.UNDECIDED;
-            requireTaken(want, "the member that had it has stopped: " + reason);
-        }
-    }
-
-    /** A transfer has ended here. */
-    void ended(TransferHeader header, DirectoryEffect.End end) {
-        ended(header, end.reason(), end.mayReturn());
-    }
-
-    /** This node has left the group. */
-    void close(String reason) {
-        for (Wanted want : wanted.removeAll()) {
-            Download download = want.download;
-            if (download != null) {
-                download.abandon();
-            }
-            want.growth.failed(new OverlayException("cannot fetch " + want.name + ": " + reason));
-        }
-        inquiries.close(reason);
     }
 }

@@ -1,147 +1,253 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
-import dev.banyan.overlay.bulk.store.ChunkFile;
+import dev.banyan.overlay.bulk.store.Digests;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.origin.CachedCopy;
+import dev.banyan.overlay.origin.ContentStore;
 import dev.banyan.overlay.origin.Retries;
-import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.origin.SharedCopy;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.MessageDigest;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How much of some content can be read at this node, while it comes. The last byte cannot before all of it has been checked. Any thread.
- */
-final class Growth implements ContentSink {
+/** Content while transfers write it into the cache, and its readers. Any thread. */
+final class Growth implements ContentSink, SharedCopy {
+    /** Complete content gets its name once it is synced, which takes long for a large file on a slow disk. */
+    private static final Duration NAMING_MAX = Duration.ofMinutes(2);
+
+    private static final Duration NAMING_POLL = Duration.ofMillis(20);
+
+    /** Tells the group's event loop what other threads find out. */
+    interface Owner {
+        void completed();
+
+        void damaged();
+
+        void receivedWrongContent(String reason);
+    }
+
+    private final ContentStore store;
+    private final String key;
     private final long bytes;
-    /** Fetches of this node may follow each other, when other members tried in between. */
-    private final Retries retries = new Retries();
+    private final Owner owner;
+    /** Shared by this node's downloads of the content, between which other members may have tried. */
+    private final Retries retries = Retries.ofNode();
 
+    private volatile From from = From.UNDECIDED;
+    private @Nullable VerifiedFile file;
     private long readableBytes;
-    private boolean whole;
-    private @Nullable ChunkFile file;
-    private @Nullable OverlayException failure;
+    private boolean complete;
+    private boolean named;
+    private @Nullable Failure failure;
     private int readers;
-    private List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
-    /** @param bytes of the whole content */
-    Growth(long bytes) {
+    Growth(ContentStore store, String key, long bytes, Owner owner) {
+        this.store = store;
+        this.key = key;
         this.bytes = bytes;
+        this.owner = owner;
     }
 
-    /** So much can be read from the begin on. If the file is another one, that may be less than before: who is beyond it waits. */
-    void reached(ChunkFile from, long count) {
-        retries.came(count, System.nanoTime());
-        change(() -> {
-            readableBytes = from.equals(file) ? Math.max(readableBytes, count) : count;
-            file = from;
-        });
-    }
-
-    @Override
-    public void readable(VerifiedFile from, long count) {
-        reached(from, count);
-    }
-
-    @Override
-    public void complete(VerifiedFile from, boolean digestChecked) {
-        whole();
-    }
-
-    /** How long its server is asked again. */
     Retries retries() {
         return retries;
     }
 
-    /** All of it is there and right. */
-    void whole() {
-        change(() -> whole = true);
+    void comesFrom(From source) {
+        from = source;
     }
 
-    /** There will be no more. */
-    void failed(OverlayException reason) {
-        change(() -> failure = failure == null && !whole ? reason : failure);
-    }
-
-    private void change(Runnable how) {
-        List<CompletableFuture<Void>> told;
-        synchronized (this) {
-            how.run();
-            if (waiting.isEmpty()) {
-                return;
-            }
-            told = waiting;
-            waiting = new ArrayList<>();
+    /** A new transfer starts with less than the former one had: readers beyond that wait. */
+    @Override
+    public synchronized void readable(VerifiedFile source, long count) {
+        if (count > 0) {
+            retries.came(count, System.nanoTime());
         }
-        told.forEach(waiter -> waiter.complete(null));
+        if (!complete) {
+            readableBytes = source.equals(file) ? Math.max(readableBytes, count) : count;
+            file = source;
+            notifyAll();
+        }
     }
 
-    /** A client begins to read. */
-    synchronized void open() {
-        readers++;
+    @Override
+    public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
+        if (!digestChecked && key.startsWith(Digests.KEY)) {
+            requireDigest(source);
+        }
+        store.seal(key, source);
+        synchronized (this) {
+            file = source;
+            complete = true;
+            notifyAll();
+        }
+        owner.completed();
     }
 
-    /** A client has read what it wants. */
-    synchronized void close() {
-        readers--;
+    /** Chunk digests prove only that the copy equals the sender's, and a sender of an earlier release does not verify its cache. */
+    private void requireDigest(VerifiedFile source) throws StoreException {
+        MessageDigest whole = Digests.sha256();
+        source.forEachChunk(whole::update);
+        try {
+            Digests.requireKey(key, whole);
+        } catch (StoreException e) {
+            owner.receivedWrongContent("another member sent a damaged copy: " + e.getMessage());
+            throw e;
+        }
     }
 
-    /** Whether it still comes, or somebody reads it. */
+    void reached(dev.banyan.overlay.bulk.store.ChunkFile unused, long count) {}
+
+    void whole() {}
+
+    /** The content has its name in the cache. */
+    synchronized void named() {
+        named = true;
+        notifyAll();
+    }
+
+    /** No more will arrive. Readers of complete content are not affected while they can read it. */
+    synchronized void fail(Failure reason) {
+        failure = failure == null ? reason : failure;
+        notifyAll();
+    }
+
+    synchronized boolean isComplete() {
+        return complete;
+    }
+
+    /** Whether it is still being written, or read. */
     synchronized boolean isInUse() {
-        return readers > 0 || !whole && failure == null;
+        return readers > 0 || (!named && failure == null);
     }
 
-    long bytes() {
+    /** Waits until the content has its name in the cache. */
+    void awaitNamed() throws IOException {
+        try (Cursor cursor = open()) {
+            cursor.await(bytes);
+        }
+        long deadlineNanos = System.nanoTime() + NAMING_MAX.toNanos();
+        while (store.find(key).isEmpty()) {
+            synchronized (this) {
+                if (named || failure != null || System.nanoTime() - deadlineNanos > 0) {
+                    if (store.find(key).isPresent()) {
+                        return;
+                    }
+                    owner.damaged();
+                    throw new Failure("the cached copy is missing", Fallback.REJOIN, failure);
+                }
+            }
+            Retries.pause(NAMING_POLL);
+        }
+    }
+
+    @Override
+    public long bytes() {
         return bytes;
     }
 
-    synchronized boolean isWhole() {
-        return whole;
+    @Override
+    public synchronized long available() {
+        VerifiedFile source = file;
+        if (complete || source == null) {
+            return complete ? bytes : 0;
+        }
+        return Math.min(readableBytes, Math.max(0, source.chunkCount() - 1L) * source.chunkBytes());
     }
 
-    /** Bytes that can be read from a position on now. */
-    synchronized long beyond(long position) {
-        long end = whole ? bytes : Math.min(readableBytes, bytes - 1);
-        return Math.max(0, end - position);
+    @Override
+    public From from() {
+        return from;
     }
 
-    /** Completes when something has changed since {@link #beyond} was asked for nothing; fails when there will be no more. */
-    synchronized CompletableFuture<Void> more(long position) {
-        if (failure != null) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        CompletableFuture<Void> waiter = new CompletableFuture<>();
-        if (beyond(position) > 0 || whole) {
-            waiter.complete(null);
-        } else {
-            waiting.add(waiter);
-        }
-        return waiter;
+    @Override
+    public synchronized Cursor open() {
+        readers++;
+        return new Reader();
     }
 
-    /**
-     * Reads what is there.
-     *
-     * @return false if the file is closed by now: another one, or the whole content, has its bytes
-     */
-    boolean read(long position, int length, ByteBuf into) {
-        ChunkFile from;
-        synchronized (this) {
-            from = file;
+    private final class Reader implements Cursor {
+        /** The file of a transfer that has ended. */
+        private @Nullable VerifiedFile unreadable;
+        /** Takes over when the content is complete and its transfer has ended. */
+        private volatile @Nullable Cursor cached;
+
+        private volatile boolean closed;
+
+        @Override
+        public VerifiedFile await(long end) throws IOException {
+            Cursor named = cached;
+            if (named == null) {
+                VerifiedFile growing = awaitGrowing(end);
+                if (growing != null) {
+                    return growing;
+                }
+                awaitNamed();
+                named = new CachedCopy(store, key, bytes, owner::damaged).open();
+                cached = named;
+            }
+            if (closed) {
+                named.close();
+            }
+            return named.await(end);
         }
-        if (from == null) {
-            return false;
+
+        /** Null if only the named file is left. */
+        private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
+            synchronized (Growth.this) {
+                while (!closed) {
+                    boolean isReadable = file != null && !file.equals(unreadable);
+                    if (complete) {
+                        return isReadable ? file : null;
+                    }
+                    if (failure != null) {
+                        throw failure;
+                    }
+                    if (isReadable && available() >= end && end < bytes) {
+                        return file;
+                    }
+                    try {
+                        Growth.this.wait();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new InterruptedIOException("interrupted");
+                    }
+                }
+                throw new ClosedChannelException();
+            }
         }
-        int begin = into.writerIndex();
-        try {
-            from.read(position, length, into);
-            return true;
-        } catch (StoreException e) {
-            into.writerIndex(begin);
-            return false;
+
+        @Override
+        public void failed(VerifiedFile source, StoreException cause) throws Failure {
+            Cursor named = cached;
+            if (named != null) {
+                named.failed(source, cause);
+            } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
+                owner.damaged();
+                throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
+            } else {
+                // If complete content is damaged, reading the named file finds that and evicts it.
+                unreadable = source;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (Growth.this) {
+                readers -= closed ? 0 : 1;
+                closed = true;
+                Growth.this.notifyAll();
+            }
+            Cursor named = cached;
+            if (named != null) {
+                named.close();
+            }
         }
     }
 }

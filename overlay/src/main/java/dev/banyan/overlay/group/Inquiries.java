@@ -1,9 +1,11 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.origin.SharedCopy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,7 +17,7 @@ final class Inquiries {
 
     private final GroupLoop group;
     private final GroupTransfers transfers;
-    private final Map<String, CompletableFuture<GrowingContent>> open = new HashMap<>();
+    private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
 
     Inquiries(GroupLoop group, GroupTransfers transfers) {
         this.group = group;
@@ -23,8 +25,8 @@ final class Inquiries {
     }
 
     /** Asks for content. @param answer fails if no member has it */
-    void ask(String key, CompletableFuture<GrowingContent> answer) {
-        CompletableFuture<GrowingContent> first = open.get(key);
+    void ask(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        CompletableFuture<Optional<SharedCopy>> first = open.get(key);
         if (first != null) {
             pass(first, answer);
             return;
@@ -39,7 +41,7 @@ final class Inquiries {
         group.loop().schedule(() -> group.run(() -> giveUp(key, answer)), PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static void pass(CompletableFuture<GrowingContent> from, CompletableFuture<GrowingContent> to) {
+    private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
         from.whenComplete((content, failure) -> {
             if (failure == null) {
                 to.complete(content);
@@ -49,7 +51,7 @@ final class Inquiries {
         });
     }
 
-    private void giveUp(String key, CompletableFuture<GrowingContent> answer) {
+    private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
         if (open.remove(key, answer)) {
             transfers.tell((directory, now) -> directory.unwant(now, key));
             answer.completeExceptionally(new OverlayException("no member has " + key));
@@ -57,10 +59,10 @@ final class Inquiries {
     }
 
     /** It comes, for whatever reason. */
-    void found(GrowingContent content) {
-        CompletableFuture<GrowingContent> answer = open.remove(content.key());
+    void found(String key, SharedCopy content) {
+        CompletableFuture<Optional<SharedCopy>> answer = open.remove(key);
         if (answer != null) {
-            answer.complete(content);
+            answer.complete(Optional.of(content));
         }
     }
 

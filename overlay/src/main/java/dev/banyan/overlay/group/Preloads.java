@@ -3,14 +3,22 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.SourceFile;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.origin.CachedFile;
+import dev.banyan.overlay.origin.FetchResult;
+import dev.banyan.overlay.origin.NotSharedException;
+import dev.banyan.overlay.origin.Origin;
+import dev.banyan.overlay.origin.OriginContent;
+import dev.banyan.overlay.origin.OriginException;
 import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.origin.Retries;
+import dev.banyan.overlay.origin.core.Representation;
+import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Brings content from outside the group to members before anybody asks for it there. */
 final class Preloads {
+    private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
+    /** A damaged copy is evicted and downloaded again, once. */
+    private static final int ATTEMPTS_MAX = 2;
+
     private final Fetches fetches;
     private final GroupLoop group;
     private final GroupHost host;
@@ -50,20 +62,75 @@ final class Preloads {
      */
     CompletionStage<Transfer> preload(URI uri, FetchOptions options, Takers takers, long limit) {
         Wanted.Preload preload = new Wanted.Preload(takers, limit, new CompletableFuture<>());
-        fetches.begin(uri, options, preload)
-                .thenCompose(content -> content.whole().thenApply(whole -> content))
-                .thenAcceptAsync(
-                        content -> {
-                            if (!preload.begun().isDone()) {
-                                afterOthers(content.key(), () -> send(content, preload));
-                            }
-                        },
-                        origins.blocking())
-                .exceptionally(failure -> {
-                    preload.begun().completeExceptionally(failure);
-                    return null;
-                });
+        var unused = fetches.requests()
+                .submit(() -> options.onlyFromGroup() && options.digest().isPresent()
+                        ? prepare(
+                                options.digest().get(),
+                                options.digest().get(),
+                                () -> fetches.requests()
+                                        .inquire(options.digest().get()),
+                                preload)
+                        : prepare(check(uri, options), options, preload))
+                .exceptionally(failure -> preload.begun().completeExceptionally(failure));
         return preload.begun();
+    }
+
+    /** Checks the request at the origin, waiting through short outages. Blocks. */
+    private OriginContent check(URI uri, FetchOptions options) throws IOException {
+        Retries retries = Retries.upTo(RETRY_AFTER_MAX);
+        while (true) {
+            try {
+                Origin.Opened checked = origins.origin().check(Origin.request(uri, options));
+                checked.body().ifPresent(Origin::close);
+                return checked.content();
+            } catch (OriginException e) {
+                Retries.pause(retries.after(e, 0, System.nanoTime()).orElseThrow(() -> e));
+            }
+        }
+    }
+
+    private boolean prepare(OriginContent content, FetchOptions options, Wanted.Preload preload) throws IOException {
+        Representation found = content.representation();
+        String key = found.cacheKey()
+                .orElseThrow(() -> new NotSharedException(
+                        found.restriction().orElseThrow() + "; members could not use a preloaded copy"
+                                + (found.length().isPresent() ? " unless its digest is given" : "")));
+        return prepare(
+                key, content.request().name(), () -> fetches.requests().share(content, options, preload), preload);
+    }
+
+    /** Waits until the transfer has started with the download, or else sends the cached copy. Blocks. */
+    private boolean prepare(String key, String name, FetchResult.Sharing sharing, Wanted.Preload preload)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            if (sharing.join() instanceof Growth growth) {
+                growth.awaitNamed();
+            }
+            if (preload.begun().isDone()) {
+                return true;
+            }
+            try {
+                CachedFile file = openVerified(key);
+                afterOthers(key, () -> send(key, name, file, preload));
+                return true;
+            } catch (StoreException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Damage that the transfer finds would fail the preload; found now, it only costs a download. */
+    private CachedFile openVerified(String key) throws StoreException {
+        CachedFile file = fetches.requests().store().open(key, () -> fetches.evicted(key));
+        try {
+            file.verify();
+            return file;
+        } catch (StoreException e) {
+            file.close();
+            throw e;
+        }
     }
 
     /** Two transfers of one content would take each other's place: members that only the first one names would not get it. */
@@ -76,22 +143,14 @@ final class Preloads {
         }
     }
 
-    /** Sends what is here whole. Blocks. */
-    private void send(GrowingContent content, Wanted.Preload preload) {
-        SourceFile file;
-        try {
-            file = SourceFile.open(content.file(), FileOpener.SYSTEM);
-        } catch (StoreException e) {
-            preload.begun().completeExceptionally(new OverlayException(String.valueOf(e.getMessage()), e));
-            return;
-        }
+    private void send(String key, String name, CachedFile file, Wanted.Preload preload) {
         boolean taken = group.later(() -> {
-            OriginFetch fetch = new OriginFetch(content.key(), group.core().nextGrant(content.key()), true);
-            send(file, fetches.header(content.name(), content.bytes(), preload.takers(), fetch), preload);
-            transfers.tell((directory, now) -> directory.fetched(now, content.key()));
+            OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
+            send(file, fetches.header(name, file.sizeBytes(), preload.takers(), fetch), preload);
+            transfers.tell((directory, now) -> directory.fetched(now, key));
         });
         if (!taken) {
-            host.transfers().abandon(file);
+            file.close();
             preload.begun().completeExceptionally(new OverlayException(GroupLoop.STOPPED));
         }
     }
@@ -101,7 +160,7 @@ final class Preloads {
      *
      * @param file null for one that this node still fetches
      */
-    void send(@Nullable SourceFile file, TransferHeader header, Wanted.Preload preload) {
+    void send(@Nullable CachedFile file, TransferHeader header, Wanted.Preload preload) {
         OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), orders);
         String key = header.origin().orElseThrow().key();
         running.put(key, transfer);

@@ -2,6 +2,7 @@ package dev.banyan.overlay.origin;
 
 import dev.banyan.overlay.origin.OriginException.Kind;
 import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -258,9 +259,9 @@ final class ApacheTransport implements HttpTransport {
         }
         if (failure instanceof InterruptedIOException) {
             return new OriginException(
-                    Kind.UNREACHABLE,
+                    Kind.TIMEOUT,
                     url + " does not answer in time" + via.orElse("") + " (banyan.origin.first-byte-timeout is "
-                            + firstByteTimeout.toSeconds() + " s)",
+                            + Durations.text(firstByteTimeout) + ")",
                     failure);
         }
         return OriginException.disconnected(url, failure);

@@ -1,10 +1,13 @@
 package dev.banyan.overlay.origin;
 
 import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.store.StoredName;
+import dev.banyan.overlay.bulk.store.VerifiedFile;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,83 +19,83 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetched content on the disk of this node, each in a file whose name follows from its key. When there is no room, what nobody has used for
- * longest goes first.
- *
- * <p>The time of the last access of a file says when it was last used. Blocking; any thread.
+ * The node's cache on disk. An entry is a file named by the hash of its key, with a {@link Labels label} and {@link DigestFile chunk digests}.
+ * The file's access time records its last use; {@link CacheSpace} evicts by it. Blocking; any thread.
  */
 public final class ContentStore {
     private static final Logger LOG = LoggerFactory.getLogger(ContentStore.class);
 
-    /** Whole content. */
+    /** Other files in the directory, such as {@code lost+found}, are not the cache's to evict. */
+    private static final Pattern OWN_FILE = Pattern.compile("[0-9a-f]{64}|\\.[0-9a-f]{64}\\..+");
+
+    /** A complete entry. */
     public record Kept(Path path, long bytes) {}
 
     /**
-     * What the store has of some content.
+     * A file with content.
      *
-     * @param key as in {@link OriginContent#key}; empty if it is not known
-     * @param name for people; empty if it is not known
-     * @param whole whether all of it is there
+     * @param key empty if it is not known
+     * @param name for display; empty if it is not known
+     * @param whole whether the content is complete
      */
     public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
 
-    /** Whether content is what its key says. */
+    /** The result of verifying an entry. */
     public enum Check {
-        /** It has the digest that it must have. */
+        /** It has its digests. */
         RIGHT,
-        /** It has another one. */
+        /** It is damaged. */
         WRONG,
-        /** Nobody has said which digest it must have, or it is not whole. */
+        /** It is incomplete, or an earlier release stored it without digests. */
         UNKNOWN
     }
 
-    private record Entry(Path path, long bytes, FileTime used) {}
-
-    private final Path directory;
-    private final long bytesMax;
-    /** Lengths of content that comes in, by the name that it will have. */
-    private final Map<String, Long> coming = new ConcurrentHashMap<>();
-
-    /** @param bytesMax most that all files take */
-    public ContentStore(Path directory, long bytesMax) {
-        this.directory = directory;
-        this.bytesMax = bytesMax;
+    /** A file of the cache. */
+    record StoredFile(Path path, long bytes, FileTime used) {
+        boolean isMetadata() {
+            return path.equals(Labels.of(path)) || path.equals(DigestFile.of(path));
+        }
     }
 
-    /** Where unfinished content is written, and gets its name. */
+    private final Path directory;
+    private final CacheSpace space;
+    /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
+    private final Object replacing = new Object();
+
+    /** @param bytesMax size limit of all content */
+    public ContentStore(Path directory, long bytesMax) {
+        this.directory = directory;
+        this.space = new CacheSpace(this, bytesMax);
+    }
+
+    /** Holds complete and partial content. */
     public Path directory() {
         return directory;
     }
 
-    /** Whether so much can be kept at all. */
-    public boolean takes(long bytes) {
-        return bytes <= bytesMax;
+    /** Reserves room and evicts. */
+    public CacheSpace space() {
+        return space;
     }
 
-    /** Creates the directory, for the user of this node alone. */
+    /** Creates the directory, for the node's user alone. */
     void prepare() throws IOException {
         if (Files.isDirectory(directory)) {
             return;
         }
-        boolean hasModes =
-                directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-        if (hasModes) {
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } else {
@@ -100,205 +103,233 @@ public final class ContentStore {
         }
     }
 
-    /** Where whole content of that key is, or will be. */
+    /** Where the complete content of a key is, or will be. */
     public Path path(String key) {
         return directory.resolve(StoredName.of(key));
     }
 
-    /** Which content a file of the store belongs to, whole or not: the name that the whole one has. */
+    /** The name of the entry that a file of the cache belongs to. */
     public static String nameOf(Path file) {
         String name = String.valueOf(file.getFileName());
         int end = name.indexOf('.', 1);
         return name.startsWith(".") && end > 0 ? name.substring(1, end) : name;
     }
 
-    /** The content, if all of it is there; it counts as used now. */
+    /** Creates an empty file that counts as a partial file of the entry until it is renamed. */
+    static Path temporaryFor(Path content) throws IOException {
+        return Files.createTempFile(content.toAbsolutePath().getParent(), "." + nameOf(content) + ".", ".new");
+    }
+
+    /** Whether the entry is complete. */
+    public boolean has(String key) {
+        return stat(path(key)).isPresent();
+    }
+
+    /** The entry, if it is complete; it counts as used now. */
     public Optional<Kept> find(String key) {
-        Path path = path(key);
-        try {
-            BasicFileAttributeView view =
-                    Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-            BasicFileAttributes attributes = view.readAttributes();
-            if (!attributes.isRegularFile()) {
-                return Optional.empty();
+        Optional<StoredFile> file = stat(path(key));
+        if (file.isPresent()) {
+            try {
+                Files.getFileAttributeView(path(key), BasicFileAttributeView.class)
+                        .setTimes(null, FileTime.from(Instant.now()), null);
+            } catch (IOException e) {
+                LOG.debug("cannot record the use of {}", path(key), e);
             }
-            use(view);
-            return Optional.of(new Kept(path, attributes.size()));
-        } catch (IOException e) {
-            return Optional.empty();
         }
+        return file.map(found -> new Kept(found.path(), found.bytes()));
     }
 
     /**
-     * Removes what was not used for longest, until that content fits. It has its room until {@link #release}, whatever comes meanwhile.
+     * Opens a complete entry. One of an earlier release is read once, for its digests.
      *
-     * @param isBusy whether a file is being written or read
-     * @param removed told of each file that goes
-     * @return why it does not fit; empty if it does
+     * @param evicted runs after the entry was evicted as damaged, now or during a later read
+     * @throws StoreException if it is missing or damaged
      */
-    public synchronized Optional<String> makeRoom(
-            String key, long bytes, Predicate<Path> isBusy, Consumer<Path> removed) {
-        if (!takes(bytes)) {
-            return Optional.of("content of " + bytes + " bytes is longer than all that is kept, " + bytesMax
-                    + " bytes (banyan.origin.limit)");
-        }
+    public CachedFile open(String key, Runnable evicted) throws StoreException {
+        Path path = path(key);
+        Object identity = identity(path);
         try {
-            prepare();
+            Optional<Labels.Label> label = Labels.read(path);
+            boolean mustHaveDigests = label.filter(Labels.Label::hasDigests).isPresent();
+            if (!Files.exists(DigestFile.of(path)) && (!mustHaveDigests || key.startsWith(Digests.KEY))) {
+                CacheMigration.addDigests(path, key);
+                label.ifPresent(known -> label(key, known.name()));
+            }
+            return open(path, evicted);
         } catch (IOException e) {
-            return Optional.of("the directory " + directory + " cannot be created: " + e);
-        }
-        String name = nameOf(path(key));
-        // Content that is released while the directory is read counts with its whole length.
-        Map<String, Long> reserved = Map.copyOf(coming);
-        List<Entry> entries = entries().stream()
-                .filter(entry -> !nameOf(entry.path()).equals(name))
-                .toList();
-        long taken = taken(entries, reserved, name);
-        for (Entry entry : entries) {
-            if (taken + bytes <= bytesMax) {
-                break;
+            StoreException failure = StoreException.of("open", path, e);
+            if (!(e instanceof ClosedChannelException)) {
+                evict(path, identity, failure, evicted);
             }
-            boolean isComing = reserved.containsKey(nameOf(entry.path()));
-            if (!isComing && !isBusy.test(entry.path()) && remove(entry.path())) {
-                taken -= entry.bytes();
-                removed.accept(entry.path());
-            }
+            throw failure;
         }
-        if (taken + bytes > bytesMax) {
-            return Optional.of("there is no room for " + bytes + " bytes beside what is in use now; raise"
-                    + " banyan.origin.limit");
-        }
-        coming.put(name, bytes);
-        return Optional.empty();
     }
 
-    /** Notes what content is that comes in, for {@link #items}. */
+    private CachedFile open(Path path, Runnable evicted) throws IOException {
+        synchronized (replacing) {
+            Object identity = identity(path);
+            FileChannel channel = FileChannel.open(path);
+            try {
+                DigestFile digests = DigestFile.open(path, channel.size());
+                return new CachedFile(path, channel, digests, failure -> evict(path, identity, failure, evicted));
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+    }
+
+    private static @Nullable Object identity(Path path) {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Several readers can find the same damage; a late one must not evict the copy that has replaced it. */
+    private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
+        if (Files.exists(path) && Objects.equals(identity, identity(path)) && remove(path)) {
+            LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
+            evicted.run();
+        }
+    }
+
+    /** Records what an entry is that is about to be written. */
     public void label(String key, String name) {
         try {
-            Labels.write(path(key), new Labels.Label(key, name));
+            Labels.write(path(key), new Labels.Label(key, name, true));
         } catch (IOException e) {
-            LOG.warn("cannot note what {} is: {}", path(key), e.toString());
+            LOG.warn("cannot label {}: {}", path(key), e.toString());
         }
     }
 
-    /** All content, whole or not; what was used last comes last. */
-    public List<Item> items() {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
+    /** Stores the chunk digests of content that is about to get its name. */
+    public void seal(String key, VerifiedFile content) throws StoreException {
+        try {
+            DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content::digest);
+        } catch (IOException e) {
+            throw StoreException.of("write", DigestFile.of(path(key)), e);
         }
-        return entries().stream()
-                .filter(entry -> !entry.path().getFileName().toString().endsWith(".state"))
+    }
+
+    /** Stores short content, replacing the entry. */
+    public void put(String key, byte[] content) throws IOException {
+        prepare();
+        Path path = path(key);
+        Path part = temporaryFor(path);
+        try {
+            Files.write(part, content);
+            synchronized (replacing) {
+                CacheMigration.addDigests(part, key);
+                Files.move(part, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** All content, complete or not, least recently used first. */
+    public List<Item> items() {
+        return storedFiles().stream()
+                .filter(file -> !file.isMetadata() && !file.path().toString().endsWith(".state"))
                 .map(ContentStore::item)
                 .toList();
     }
 
-    private static Item item(Entry entry) {
-        Labels.Label label = Labels.read(entry.path()).orElse(new Labels.Label("", ""));
-        boolean isWhole = !entry.path().getFileName().toString().startsWith(".");
+    private static Item item(StoredFile file) {
+        Labels.Label label = Labels.read(file.path()).orElse(new Labels.Label("", "", false));
+        boolean isWhole = !file.path().getFileName().toString().startsWith(".");
         return new Item(
-                entry.path(),
+                file.path(),
                 label.key(),
                 label.name(),
-                entry.bytes(),
-                entry.used().toInstant(),
+                file.bytes(),
+                file.used().toInstant(),
                 isWhole);
     }
 
-    /** Reads all of the content. */
+    /** Reads the whole content. Changes nothing. */
     public Check check(Item item) throws IOException {
-        if (!item.whole() || !item.key().startsWith(Digests.KEY)) {
+        boolean hasDigests = Files.exists(DigestFile.of(item.path()))
+                || Labels.read(item.path()).filter(Labels.Label::hasDigests).isPresent();
+        if (!item.whole() || (!hasDigests && !item.key().startsWith(Digests.KEY))) {
             return Check.UNKNOWN;
         }
-        MessageDigest digest = Digests.sha256();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(item.path()), digest)) {
-            in.transferTo(OutputStream.nullOutputStream());
+        if (!Files.isReadable(item.path())) {
+            throw new IOException("the file is missing, or this user may not read it");
         }
-        String found = HexFormat.of().formatHex(digest.digest());
-        return item.key().equals(Digests.KEY + found) ? Check.RIGHT : Check.WRONG;
+        try {
+            if (item.key().startsWith(Digests.KEY) && !Files.exists(DigestFile.of(item.path()))) {
+                // Digests that another user writes here might be unreadable for the node.
+                CacheMigration.requireDigest(item.path(), item.key());
+                return Check.RIGHT;
+            }
+            CachedFile file = open(item.path(), () -> {});
+            try {
+                file.verified().forEachChunk(chunk -> {});
+                return Check.RIGHT;
+            } finally {
+                file.close();
+            }
+        } catch (StoreException | NoSuchFileException | EOFException e) {
+            return Check.WRONG;
+        }
     }
 
-    /** Removes it. A node that runs fetches it again when somebody asks. @return whether it is gone */
+    /** Removes content. A running node downloads it again on the next request. Returns whether it is gone. */
     public boolean remove(Item item) {
         return remove(item.path());
     }
 
-    /** What other content takes, or will when it is whole. */
-    private static long taken(List<Entry> entries, Map<String, Long> reserved, String except) {
-        long whole = entries.stream()
-                .filter(entry -> !reserved.containsKey(nameOf(entry.path())))
-                .mapToLong(Entry::bytes)
-                .sum();
-        return whole
-                + reserved.entrySet().stream()
-                        .filter(content -> !content.getKey().equals(except))
-                        .mapToLong(Map.Entry::getValue)
-                        .sum();
-    }
-
-    /** No more of that content comes: it takes what is there. Never waits, so an event loop may call it. */
-    public void release(String key) {
-        coming.remove(nameOf(path(key)));
-    }
-
-    /** Those used last come last. */
-    private List<Entry> entries() {
-        List<Entry> entries = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                if (!Labels.isLabel(file)) {
-                    look(file).ifPresent(entries::add);
-                }
+    /** Removes a file, and the entry's metadata unless its complete content remains. */
+    boolean remove(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            if (!Files.exists(file.resolveSibling(nameOf(file)))) {
+                Files.deleteIfExists(DigestFile.of(file));
+                Files.deleteIfExists(Labels.of(file));
             }
-        } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("cannot look what is in {}: {}", directory, e.toString());
-        }
-        entries.sort(Comparator.comparing(Entry::used));
-        return entries;
-    }
-
-    /** Empty for what has gone meanwhile, and what is no file. */
-    private static Optional<Entry> look(Path file) throws IOException {
-        try {
-            BasicFileAttributes attributes =
-                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return attributes.isRegularFile()
-                    ? Optional.of(new Entry(file, attributes.size(), attributes.lastAccessTime()))
-                    : Optional.empty();
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static boolean remove(Path path) {
-        try {
-            Labels.remove(path);
-            return Files.deleteIfExists(path);
+            return true;
         } catch (IOException e) {
-            LOG.warn("cannot remove {}: {}", path, e.toString());
+            LOG.warn("cannot remove {}: {}", file, e.toString());
             return false;
         }
     }
 
-    /** A file of another user cannot be marked, and is as good. */
-    private static void use(BasicFileAttributeView view) {
-        try {
-            view.setTimes(null, FileTime.from(Instant.now()), null);
-        } catch (IOException e) {
-            LOG.debug("cannot note that a file is used", e);
+    /** The files of all entries, in no order. */
+    List<Path> files() {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                directory,
+                file -> OWN_FILE.matcher(file.getFileName().toString()).matches())) {
+            files.forEach(found::add);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("cannot list {}: {}", directory, e.toString());
         }
+        return found;
     }
 
-    /** Keeps short content, in place of what was there. */
-    public void put(String key, byte[] content) throws IOException {
-        prepare();
-        Path path = path(key);
-        Path part = Files.createTempFile(directory, "." + path.getFileName() + ".", ".new");
-        Files.write(part, content);
-        Files.move(part, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    /** The files of all entries, least recently used first. */
+    List<StoredFile> storedFiles() {
+        return files().stream()
+                .flatMap(file -> stat(file).stream())
+                .sorted(Comparator.comparing(StoredFile::used))
+                .toList();
     }
 
-    /** Forgets content, whole or not. */
-    public void remove(String key) {
-        remove(path(key));
+    /** Empty if there is no regular file. */
+    private static Optional<StoredFile> stat(Path file) {
+        try {
+            BasicFileAttributes attributes =
+                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return attributes.isRegularFile()
+                    ? Optional.of(new StoredFile(file, attributes.size(), attributes.lastAccessTime()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -3,53 +3,56 @@ package dev.banyan.overlay.origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Says what the files of a content store are: their own names follow from their keys, and cannot be read. Each label is a hidden file beside
- * the content, with the key in its first line and a name for people in its second one. Blocking; any thread.
+ * Says what a cache entry is, whose file name is a hash of its key. The label is {@code .NAME.label} beside the entry. Its lines are the key
+ * and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
  */
 final class Labels {
-    private static final String SUFFIX = ".label";
+    static final String SUFFIX = ".label";
+
+    private static final String FORMAT_2 = "format 2";
 
     /**
-     * What is known of content.
+     * The label of an entry.
      *
-     * @param key as in {@link OriginContent#key}
-     * @param name for people
+     * @param hasDigests whether the entry was written with chunk digests (format 2), so that their absence is damage
      */
-    record Label(String key, String name) {}
+    record Label(String key, String name, boolean hasDigests) {}
 
     private Labels() {}
 
-    static boolean isLabel(Path file) {
-        return file.getFileName().toString().endsWith(SUFFIX);
-    }
-
-    private static Path of(Path content) {
+    static Path of(Path content) {
         return content.resolveSibling("." + ContentStore.nameOf(content) + SUFFIX);
     }
 
     static void write(Path content, Label label) throws IOException {
-        Files.write(of(content), List.of(line(label.key()), line(label.name())));
+        List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
+        Path temporary = ContentStore.temporaryFor(content);
+        try {
+            Files.write(temporary, label.hasDigests() ? lines : lines.subList(0, 2));
+            Files.move(temporary, of(content), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
     }
 
     private static String line(String text) {
         return text.replaceAll("\\R", " ");
     }
 
-    /** Empty for content of which nothing is known. */
+    /** Empty if the entry has no readable label. */
     static Optional<Label> read(Path content) {
         try {
             List<String> lines = Files.readAllLines(of(content));
-            return lines.size() == 2 ? Optional.of(new Label(lines.get(0), lines.get(1))) : Optional.empty();
+            return lines.size() < 2
+                    ? Optional.empty()
+                    : Optional.of(new Label(lines.get(0), lines.get(1), lines.size() > 2));
         } catch (IOException e) {
             return Optional.empty();
         }
-    }
-
-    static void remove(Path content) throws IOException {
-        Files.deleteIfExists(of(content));
     }
 }

@@ -40,22 +40,6 @@ public final class Origin implements AutoCloseable {
         this.logins = logins;
     }
 
-    /** As {@link #of}. */
-    public Origin(OriginSettings settings) {
-        this(
-                new ApacheTransport(settings.http()),
-                new Routes(Routes.Resolver.SYSTEM, settings.http()),
-                settings.http().sharing(),
-                host -> Optional.empty());
-    }
-
-    /** As {@link #check}, without a body. */
-    public OriginContent look(URI uri, FetchOptions options) throws OriginException {
-        Opened checked = check(request(uri, options));
-        checked.body().ifPresent(Origin::close);
-        return checked.content();
-    }
-
     /** A client with these settings. It holds connections until it is closed. */
     public static Origin of(OriginSettings settings) {
         return of(settings, host -> Optional.empty());
@@ -73,9 +57,6 @@ public final class Origin implements AutoCloseable {
      * @throws IllegalArgumentException if it is not an HTTP URL; the message contains no password and no query
      */
     public static URI requireUri(String text) {
-        if (text.matches("https?://[\\w.:-]+")) {
-            return URI.create(HttpUrl.parse(text).server());
-        }
         return HttpUrl.parse(text).toUri();
     }
 
@@ -109,8 +90,8 @@ public final class Origin implements AutoCloseable {
         // Some servers report 0 because the response to HEAD has no body.
         boolean hasLength =
                 announced.filter(known -> known.length().orElse(0) > 0).isPresent();
-        if (hasLength && request.digest().isPresent()) {
-            // The digest proves the bytes. Registries count a GET against their rate limits, but no HEAD.
+        if (hasLength && request.isContentAddressed()) {
+            // Registries authorize HEAD like GET, and count only GET against their rate limits.
             return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
         }
         if (hasLength && announced.orElseThrow().restriction().isPresent()) {
@@ -138,8 +119,7 @@ public final class Origin implements AutoCloseable {
     }
 
     private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
-        OriginAnswer answer = send(
-                request, "GET", SharingRules.probeHeaders(head.map(response -> rules.describe(request, response))));
+        OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(head));
         ResponseHead response = answer.head();
         if (response.isWhole()) {
             return keepIfUnshared(opened(request, answer));
@@ -150,6 +130,9 @@ public final class Origin implements AutoCloseable {
             found = Optional.of(rules.describe(request, response));
         } else if (response.status() == ResponseHead.NOT_MODIFIED && head.isPresent()) {
             found = rules.confirm(request, head.get(), response);
+            if (found.isEmpty()) {
+                return probe(request, Optional.empty());
+            }
         } else if (!mayRejectProbe(response.status())) {
             throw OriginException.refused(request.url(), response);
         }

@@ -16,8 +16,10 @@ public final class OriginException extends IOException {
 
     /** Why a request failed. */
     enum Kind {
-        /** The host is unknown, or the connection failed, timed out or broke. */
+        /** The host is unknown, or the connection failed or broke. */
         UNREACHABLE,
+        /** The response did not start in time. */
+        TIMEOUT,
         /** The origin answered with an error status. */
         STATUS,
         /** The server does not speak TLS although the URL starts with https. */
@@ -121,17 +123,17 @@ public final class OriginException extends IOException {
 
     /** Whether a retry may succeed: there was no response, or its status was 408, 429 or 5xx. Never a failed certificate check. */
     public boolean isOutage() {
-        return kind == Kind.UNREACHABLE || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
+        return kind == Kind.UNREACHABLE || isTimeout() || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
     }
 
-    /** As {@link #isOutage}. */
-    public boolean isPassing() {
-        return isOutage();
+    /** Whether the origin did not start its response within {@code banyan.origin.first-byte-timeout}. */
+    public boolean isTimeout() {
+        return kind == Kind.TIMEOUT;
     }
 
-    /** The first of {@link #challenges}. */
-    public String challenge() {
-        return challenges().stream().findFirst().orElse("");
+    /** Whether this is an outage that a prompt retry may outlast. Retrying a timeout would multiply it. */
+    public boolean isWorthRetrying() {
+        return isOutage() && !isTimeout();
     }
 
     /** Whether the server does not speak TLS although the URL starts with https. */

@@ -3,6 +3,7 @@ package dev.banyan.overlay.origin;
 import dev.banyan.overlay.origin.core.HttpUrl;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.http.HttpEntity;
@@ -31,6 +32,7 @@ final class ResponseBody extends HttpTransport.Body {
     /** Negative if the length is unknown. */
     private long remainingBytes;
 
+    private boolean hasStarted;
     private boolean shortensTimeout;
     /** From then on the connection may serve another request. */
     private volatile boolean ended;
@@ -62,11 +64,18 @@ final class ResponseBody extends HttpTransport.Body {
                 shortensTimeout = false;
                 connection.setSocketTimeout(STALL_TIMEOUT);
             }
+            hasStarted = true;
             remainingBytes -= Math.max(0, count);
             return count;
         } catch (IOException e) {
             ended = true;
             request.cancel();
+            if (e instanceof SocketTimeoutException && !hasStarted) {
+                throw new OriginException(
+                        OriginException.Kind.TIMEOUT,
+                        url + " sends no data in time (banyan.origin.first-byte-timeout)",
+                        e);
+            }
             throw OriginException.disconnected(url, e);
         } finally {
             reading.unlock();

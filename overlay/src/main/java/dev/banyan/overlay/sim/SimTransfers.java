@@ -270,7 +270,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         }
         tell((directory, now) -> directory.localState(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
-            header.origin().ifPresent(fetch -> fetches.taken(fetch.key()));
+            header.origin().ifPresent(fetch -> fetches.completed(header));
         }
     }
 
@@ -286,6 +286,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     // ---- what the group asks for
 
     void start(DirectoryEffect.Start effect) {
+        effect.header().origin().ifPresent(fetch -> fetches.started(effect.header()));
         SimTransfer transfer = new SimTransfer(
                 shell,
                 links,
@@ -337,6 +338,10 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     void end(DirectoryEffect.End effect) {
+        transfer(effect.id())
+                .map(transfer -> transfer.core().header())
+                .filter(header -> header.origin().isPresent())
+                .ifPresent(header -> fetches.ended(header, effect));
         later(effect.id(), transfer -> transfer.cancel(effect.reason()));
     }
 

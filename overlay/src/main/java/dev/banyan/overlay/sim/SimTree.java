@@ -343,6 +343,7 @@ final class SimTree implements GroupActions, SimLinks.Owner {
 
     @Override
     public void refused(DirectoryEffect.Refused effect) {
+        node.transfers().fetches().refused(effect.id(), effect.reason());
         // The scenario looks at what became of its transfers.
     }
 

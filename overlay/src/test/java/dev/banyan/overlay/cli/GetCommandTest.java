@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.StandaloneNode;
+import dev.banyan.overlay.origin.ContentStore;
+import dev.banyan.overlay.origin.Origin;
 import dev.banyan.overlay.origin.WebServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,8 +16,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -59,7 +63,9 @@ class GetCommandTest {
     private int get(Path config, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--node", config.toString()));
-        return console.run(new GetCommand(console.console(), stdout), all.toArray(String[]::new));
+        return console.run(
+                new GetCommand(console.console(), stdout, Map.of("HOME", directory.toString())),
+                all.toArray(String[]::new));
     }
 
     private static String url() {
@@ -98,7 +104,7 @@ class GetCommandTest {
                 .as(console.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(file).hasBinaryContent(CONTENT);
-        assertThat(console.err()).contains("the server is asked directly");
+        assertThat(console.err()).contains("downloading directly from the origin");
     }
 
     @Test
@@ -114,7 +120,7 @@ class GetCommandTest {
                 .as(console.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(file).hasBinaryContent(CONTENT);
-        assertThat(console.err()).contains("does not tell how long the file is");
+        assertThat(console.err()).contains("does not state its length");
     }
 
     @Test
@@ -130,7 +136,7 @@ class GetCommandTest {
                     .isEqualTo(ExitCode.OK);
         }
         assertThat(file).hasBinaryContent(CONTENT);
-        assertThat(console.err()).contains("asked directly", "banyan.origin.limit");
+        assertThat(console.err()).contains("not shared with other members", "banyan.origin.limit");
     }
 
     @Test
@@ -182,14 +188,19 @@ class GetCommandTest {
             }
         });
         Path file = directory.resolve("changing");
+        String url = server.uri("/changing").toString();
         for (Path config : List.of(config(), directory.resolve("none.conf"))) {
             parts.set(0);
             server.file("/changing", CONTENT, "\"1\"");
-            assertThat(get(config, server.uri("/changing").toString(), "-o", file.toString()))
-                    .isEqualTo(ExitCode.FAILED);
-            assertThat(console.err()).contains("changed at the");
-            assertThat(file).doesNotExist();
+            assertThat(get(config, url, "-o", file.toString()))
+                    .as(console.err())
+                    .isEqualTo(ExitCode.OK);
+            assertThat(file).hasBinaryContent(other);
         }
+        parts.set(0);
+        server.file("/changing", CONTENT, "\"1\"");
+        assertThat(get(directory.resolve("none.conf"), url, "-o", "-")).isEqualTo(ExitCode.FAILED);
+        assertThat(console.err()).contains("changed at the origin");
         server.eachPart(() -> {});
     }
 
@@ -202,6 +213,100 @@ class GetCommandTest {
                         directory.resolve("x").toString()))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(console.err()).contains("status 404");
+    }
+
+    @Test
+    void secretsInTheUrlReachNeitherMessagesNorTheDisk() throws IOException {
+        String login = server.uri("").toString().replace("//", "//me:hidden@");
+        String output = directory.resolve("x").toString();
+        assertThat(get(config(), login + "/dist/app.tar?private_token=hidden", "-o", output))
+                .isEqualTo(ExitCode.OK);
+        for (Path config : List.of(config(), directory.resolve("none.conf"))) {
+            assertThat(get(config, login + "/missing?sig=hidden", "-o", output)).isEqualTo(ExitCode.FAILED);
+        }
+        assertThat(console.err()).doesNotContain("hidden");
+        assertThat(new ContentStore(directory.resolve("a/content"), 0).items())
+                .isNotEmpty()
+                .noneMatch(item -> item.key().contains("hidden"));
+    }
+
+    @Test
+    void theCommandWaitsAsLongAsTheOriginAsksWithinItsTimeout() {
+        AtomicInteger requests = new AtomicInteger();
+        server.answer("/busy", exchange -> {
+            if (requests.incrementAndGet() > 2) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else {
+                exchange.getResponseHeaders().set("Retry-After", requests.get() == 1 ? "86400" : "1");
+                exchange.sendResponseHeaders(429, -1);
+            }
+        });
+        Path file = directory.resolve("busy");
+        assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(console.err()).contains("status 429", "beyond --timeout");
+        assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
+                .isEqualTo(ExitCode.OK);
+        assertThat(file).hasBinaryContent(CONTENT);
+    }
+
+    @Test
+    void theTimeoutEndsAWaitForASilentOrigin() {
+        CountDownLatch never = new CountDownLatch(1);
+        server.answer("/silent", exchange -> WebServer.await(never));
+        Path file = directory.resolve("silent");
+        for (Path config : List.of(config(), directory.resolve("none.conf"))) {
+            assertThat(get(config, server.uri("/silent").toString(), "-o", file.toString(), "--timeout", "200ms"))
+                    .isEqualTo(ExitCode.FAILED);
+        }
+        assertThat(console.err()).contains("(--timeout)");
+        assertThat(directory).isDirectoryNotContaining(path -> path.toString().contains("silent"));
+    }
+
+    @Test
+    void loginsComeFromNetrcAlsoForTheTargetOfARedirect() throws IOException {
+        Path netrc = Files.writeString(directory.resolve(".netrc"), "machine localhost login me password \"a b\"");
+        String guarded = server.uri("/guarded").toString().replace("127.0.0.1", "localhost");
+        server.answer("/guarded", exchange -> {
+            if (Origin.basicAuthorization("me:a b")
+                    .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else {
+                exchange.sendResponseHeaders(401, -1);
+            }
+        });
+        server.answer("/portal", exchange -> {
+            exchange.getResponseHeaders().set("Location", guarded);
+            exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Authorization") ? 400 : 302, -1);
+        });
+        Path file = directory.resolve("guarded");
+        assertThat(get(config(), guarded, "-o", file.toString()))
+                .as(console.err())
+                .isEqualTo(ExitCode.OK);
+        assertThat(console.err()).doesNotContain("directly");
+        assertThat(get(config(), server.uri("/portal").toString(), "-o", file.toString()))
+                .as(console.err())
+                .isEqualTo(ExitCode.OK);
+        assertThat(file).hasBinaryContent(CONTENT);
+        Files.delete(netrc);
+    }
+
+    @Test
+    void anEmptyFileIsNotTakenForContentWithADigest() throws Exception {
+        server.file("/empty", new byte[0], "\"1\"");
+        String output = directory.resolve("empty").toString();
+        assertThat(get(
+                        config(),
+                        server.uri("/empty").toString(),
+                        "-o",
+                        output,
+                        "--digest",
+                        "sha256:" + "cd".repeat(32)))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(get(config(), server.uri("/empty").toString(), "-o", output))
+                .as(console.err())
+                .isEqualTo(ExitCode.OK);
+        assertThat(Path.of(output)).isEmptyFile();
     }
 
     @Test

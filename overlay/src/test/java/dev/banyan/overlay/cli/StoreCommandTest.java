@@ -59,11 +59,14 @@ class StoreCommandTest {
     @Test
     void whatIsDamagedIsRemoved() throws IOException {
         assertThat(run("verify")).as(console.err()).isEqualTo(ExitCode.OK);
-        assertThat(console.out()).contains("1 right, 0 damaged, 1 without a digest to check");
+        assertThat(console.out()).contains("2 right, 0 damaged, 0 without a digest to check");
         Files.writeString(store.path(DIGEST), "cantent");
         assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.out()).contains("0 right, 1 damaged, 1 without");
+        assertThat(console.out()).contains("1 right, 1 damaged, 0 without");
         assertThat(store.items()).extracting(ContentStore.Item::name).containsExactly("app.tar");
+        Files.writeString(store.items().get(0).path(), "Other");
+        assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
+        assertThat(store.items()).isEmpty();
     }
 
     @Test

@@ -20,14 +20,15 @@ class ContentStoreTest {
     @TempDir
     Path directory;
 
-    private final List<Path> removed = new ArrayList<>();
+    private final List<String> removed = new ArrayList<>();
     private ContentStore store;
 
     @BeforeEach
     void fill() throws IOException {
         store = new ContentStore(directory.resolve("content"), 100);
-        assertThat(store.makeRoom("new", 0, path -> false, removed::add)).isEmpty();
+        assertThat(store.space().reserve("new", 0, path -> false, removed::add)).isEmpty();
         for (int i = 1; i <= 3; i++) {
+            store.label("key " + i, "file");
             Path file = Files.write(store.path("key " + i), new byte[30]);
             Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(null, FileTime.fromMillis(i), null);
         }
@@ -40,53 +41,64 @@ class ContentStoreTest {
     @Test
     void whatWasNotUsedForLongestGoesFirst() {
         assertThat(has("key 1")).isTrue();
-        assertThat(store.makeRoom("new", 20, path -> false, removed::add)).isEmpty();
+        assertThat(store.space().reserve("new", 20, path -> false, removed::add))
+                .isEmpty();
         assertThat(has("key 2")).isFalse();
         assertThat(has("key 1")).isTrue();
         assertThat(has("key 3")).isTrue();
-        assertThat(removed).containsExactly(store.path("key 2"));
+        assertThat(removed).containsExactly("key 2");
     }
 
     @Test
     void releasesRoomWhileAnotherThreadWaitsForTheDisk() {
-        store.makeRoom(
-                "other",
-                20,
-                path -> false,
-                path -> assertThat(CompletableFuture.runAsync(() -> store.release("new")))
-                        .succeedsWithin(SOON));
+        store.space()
+                .reserve(
+                        "other",
+                        20,
+                        path -> false,
+                        key -> assertThat(CompletableFuture.runAsync(
+                                        () -> store.space().release("new")))
+                                .succeedsWithin(SOON));
         assertThat(has("key 1")).isFalse();
     }
 
     @Test
     void whatIsInUseStays() {
-        assertThat(store.makeRoom("new", 60, path -> path.equals(store.path("key 1")), removed::add))
+        assertThat(store.space().reserve("new", 60, path -> path.equals(store.path("key 1")), removed::add))
                 .isEmpty();
         assertThat(has("key 1")).isTrue();
         assertThat(has("key 2")).isFalse();
         assertThat(has("key 3")).isFalse();
-        assertThat(store.makeRoom("new", 80, path -> true, removed::add).orElseThrow())
+        assertThat(store.space().reserve("new", 80, path -> true, removed::add).orElseThrow())
                 .contains("banyan.origin.limit");
     }
 
     @Test
     void whatComesInHasItsRoomBeforeItIsThere() throws IOException {
-        assertThat(store.makeRoom("first", 60, path -> false, removed::add)).isEmpty();
-        assertThat(store.makeRoom("second", 60, path -> false, removed::add).orElseThrow())
-                .contains("there is no room");
-        assertThat(store.makeRoom("second", 40, path -> false, removed::add)).isEmpty();
+        assertThat(store.space().reserve("first", 60, path -> false, removed::add))
+                .isEmpty();
+        assertThat(store.space()
+                        .reserve("second", 60, path -> false, removed::add)
+                        .orElseThrow())
+                .contains("no room");
+        assertThat(store.space().reserve("second", 40, path -> false, removed::add))
+                .isEmpty();
         assertThat(removed).hasSize(3);
 
         // A part of it is there by now, and somebody else asks for the same.
         Files.write(store.directory().resolve("." + store.path("first").getFileName() + ".part"), new byte[50]);
-        assertThat(store.makeRoom("first", 60, path -> true, removed::add)).isEmpty();
-        store.release("second");
-        assertThat(store.makeRoom("third", 40, path -> true, removed::add)).isEmpty();
+        assertThat(store.space().reserve("first", 60, path -> true, removed::add))
+                .isEmpty();
+        store.space().release("second");
+        assertThat(store.space().reserve("third", 40, path -> true, removed::add))
+                .isEmpty();
     }
 
     @Test
     void contentThatIsLongerThanAllThatIsKeptIsRefusedAndNothingGoes() {
-        assertThat(store.makeRoom("new", 101, path -> false, removed::add).orElseThrow())
+        assertThat(store.space()
+                        .reserve("new", 101, path -> false, removed::add)
+                        .orElseThrow())
                 .contains("101 bytes");
         assertThat(has("key 1")).isTrue();
     }

@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 
 class RetriesTest {
     private long nowNanos = 7;
-    private final Retries retries = new Retries();
+    private final Retries retries = Retries.ofNode();
 
     /** Waits as it is told to, with so much there, until it is to give up. @return the waits in milliseconds */
     private List<Long> waits(long bytes) {
         List<Long> waits = new ArrayList<>();
-        Optional<Duration> next = retries.failed(bytes, nowNanos);
+        Optional<Duration> next = retries.afterOutage(false, Optional.empty(), bytes, nowNanos);
         while (next.isPresent()) {
             waits.add(next.get().toMillis());
             nowNanos += next.get().toNanos();
-            next = retries.failed(bytes, nowNanos);
+            next = retries.afterOutage(false, Optional.empty(), bytes, nowNanos);
         }
         return waits;
     }

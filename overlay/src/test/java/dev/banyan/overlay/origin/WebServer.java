@@ -38,6 +38,7 @@ public final class WebServer implements AutoCloseable {
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicLong sentBytes = new AtomicLong();
+    private volatile Answer otherwise = exchange -> exchange.sendResponseHeaders(404, -1);
     private volatile Consumer<HttpExchange> eachPart = exchange -> {};
 
     /** Listens on any free port. */
@@ -58,6 +59,12 @@ public final class WebServer implements AutoCloseable {
     /** Answers so from now on. */
     public WebServer answer(String path, Answer answer) {
         answers.put(path, answer);
+        return this;
+    }
+
+    /** Answers so for paths that have neither a file nor an answer. */
+    public WebServer otherwise(Answer answer) {
+        otherwise = answer;
         return this;
     }
 
@@ -96,7 +103,7 @@ public final class WebServer implements AutoCloseable {
             if (special != null) {
                 special.to(exchange);
             } else if (content == null) {
-                exchange.sendResponseHeaders(404, -1);
+                otherwise.to(exchange);
             } else {
                 send(exchange, content, tags.get(path));
             }
@@ -115,6 +122,10 @@ public final class WebServer implements AutoCloseable {
         int from = 0;
         int to = content.length;
         int status = 200;
+        if (range.matches() && Integer.parseInt(range.group(1)) >= content.length) {
+            exchange.sendResponseHeaders(416, -1);
+            return;
+        }
         if (range.matches()) {
             from = Integer.parseInt(range.group(1));
             to = range.group(2).isEmpty() ? to : Integer.parseInt(range.group(2)) + 1;
@@ -126,7 +137,7 @@ public final class WebServer implements AutoCloseable {
             exchange.sendResponseHeaders(status, -1);
             return;
         }
-        exchange.sendResponseHeaders(status, to - from);
+        exchange.sendResponseHeaders(status, to == from ? -1 : to - from);
         for (int at = from; at < to; at += PART_BYTES) {
             eachPart.accept(exchange);
             int length = Math.min(PART_BYTES, to - at);

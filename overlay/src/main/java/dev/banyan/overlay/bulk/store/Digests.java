@@ -54,6 +54,22 @@ public final class Digests {
         return HexFormat.of().formatHex(ofAll(List.of(text.getBytes(StandardCharsets.UTF_8))), 0, TOKEN_BYTES);
     }
 
+    /**
+     * Compares content with the digest in its key.
+     *
+     * @param key starts with {@link #KEY}
+     * @param content updated with all bytes; it is reset
+     * @throws StoreException if they differ
+     */
+    public static void requireKey(String key, MessageDigest content) throws StoreException {
+        String found = KEY + HexFormat.of().formatHex(content.digest());
+        if (!found.equalsIgnoreCase(key)) {
+            // Nodes of earlier releases recognize wrong content by the first five words.
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED, "what came has the digest " + found + ", not " + key);
+        }
+    }
+
     /** A digest that is updated as bytes come. */
     public static MessageDigest sha256() {
         return create();

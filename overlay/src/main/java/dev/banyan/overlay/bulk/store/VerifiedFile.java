@@ -2,7 +2,9 @@ package dev.banyan.overlay.bulk.store;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /** A file that is read only in whole chunks, each compared with its SHA-256 before any of it is returned. Blocking; several threads. */
 public final class VerifiedFile implements ChunkFile {
@@ -68,6 +70,15 @@ public final class VerifiedFile implements ChunkFile {
                 into.writeBytes(chunk, (int) (at - start), part);
             }
             at += part;
+        }
+    }
+
+    /** Reads the whole file. The buffer is valid only during the call. */
+    public void forEachChunk(Consumer<ByteBuffer> reader) throws StoreException {
+        ByteBuf chunk = Unpooled.wrappedBuffer(new byte[(int) Math.min(chunkBytes, sizeBytes)]);
+        for (long position = 0; position < sizeBytes; position += chunkBytes) {
+            read(position, (int) Math.min(chunkBytes, sizeBytes - position), chunk.clear());
+            reader.accept(chunk.nioBuffer());
         }
     }
 

@@ -28,6 +28,11 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
                 .anyMatch(name -> name.equals("range") || name.startsWith("if-"));
     }
 
+    /** Whether the URL ends with the required digest, as those of a container registry do. */
+    public boolean isContentAddressed() {
+        return digest.filter(url.lastSegment()::equals).isPresent();
+    }
+
     /** A display name: the last segment of the path, or the host if that is no usable file name. */
     public String name() {
         String last = url.lastSegment().replaceAll("[\\p{Cc}\\\\]", "_");

@@ -30,7 +30,11 @@ public record SharingRules(SignatureParameters signatures) {
         }
         if (request.digest().isPresent()) {
             // The client could not know the digest of content that was made for somebody else.
-            return new Representation(length, request.digest().map(Representation.ByDigest::new), unknownLength);
+            Optional<String> encoded = encodings(response).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
+            return new Representation(
+                    length, request.digest().map(Representation.ByDigest::new), unknownLength.or(() -> encoded));
         }
         if (response.elements("Vary").contains("*")) {
             return unidentified(length, "the origin marks it 'Vary: *'");
@@ -64,6 +68,12 @@ public record SharingRules(SignatureParameters signatures) {
                 .map(name -> "the origin marks it 'Cache-Control: " + name + "'");
     }
 
+    private static List<String> encodings(ResponseHead response) {
+        return response.elements("Content-Encoding").stream()
+                .filter(encoding -> !encoding.equals("identity"))
+                .toList();
+    }
+
     /** A hash of everything besides URL and validator that selects the bytes; empty if nothing does. */
     private String variant(OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
         TreeMap<String, String> selectors = new TreeMap<>();
@@ -71,9 +81,7 @@ public record SharingRules(SignatureParameters signatures) {
         if (!address(response.url()).equals(address(request.url()))) {
             selectors.put(":target", validator.isContentHash() ? response.url().path() : address(response.url()));
         }
-        List<String> encodings = response.elements("Content-Encoding").stream()
-                .filter(encoding -> !encoding.equals("identity"))
-                .toList();
+        List<String> encodings = encodings(response);
         if (!encodings.isEmpty()) {
             selectors.put(":encoding", String.join(",", encodings));
         }
@@ -125,13 +133,13 @@ public record SharingRules(SignatureParameters signatures) {
      * The headers of the GET that checks a request without downloading the content. HEAD alone is not enough: origins authorize it differently,
      * and omit or misreport headers in the response.
      *
-     * @param head what HEAD reported, if it succeeded
+     * @param head the response to HEAD, if it succeeded
      */
-    public static Map<String, String> probeHeaders(Optional<Representation> head) {
+    public static Map<String, String> probeHeaders(Optional<ResponseHead> head) {
         TreeMap<String, String> headers = new TreeMap<>();
         headers.put("Range", "bytes=0-0");
         // An origin that ignores ranges would otherwise start to send everything.
-        head.flatMap(Representation::validator)
+        head.flatMap(Validator::of)
                 .map(Validator::ifUnchanged)
                 .ifPresent(condition -> headers.put(condition.getKey(), condition.getValue()));
         return headers;
@@ -139,11 +147,10 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** What HEAD reported, if a 304 to the probe confirms it for the same resource and validator; empty otherwise. */
     public Optional<Representation> confirm(OriginRequest request, ResponseHead head, ResponseHead notModified) {
-        Representation confirmed = describe(request, head.updatedBy(notModified));
+        ResponseHead confirmed = head.updatedBy(notModified);
         boolean isSameResource = address(head.url()).equals(address(notModified.url()));
-        boolean isSameVersion =
-                confirmed.validator().equals(describe(request, head).validator());
-        return isSameResource && isSameVersion ? Optional.of(confirmed) : Optional.empty();
+        boolean isSameVersion = Validator.of(confirmed).equals(Validator.of(head));
+        return isSameResource && isSameVersion ? Optional.of(describe(request, confirmed)) : Optional.empty();
     }
 
     /** The headers that request content from an offset on; none for offset 0. */

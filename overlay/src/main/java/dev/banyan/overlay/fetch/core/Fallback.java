@@ -1,0 +1,11 @@
+package dev.banyan.overlay.fetch.core;
+
+/** What the readers of a shared copy do when it fails. */
+public enum Fallback {
+    /** Fail too: another attempt would be no better now. */
+    NONE,
+    /** Request the content from the group again. */
+    REJOIN,
+    /** Download from the origin with the client's own credentials, bypassing cache and group. */
+    BYPASS
+}
