@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,8 +20,8 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
     public PublisherOptions {
         timeout.ifPresent(atMost -> {
             if (atMost.isNegative() || atMost.isZero() || atMost.compareTo(TIMEOUT_MAX) > 0) {
-                throw new IllegalArgumentException(
-                        "the timeout of a receipt must be above zero and at most " + TIMEOUT_MAX + ", was " + atMost);
+                throw new IllegalArgumentException("the timeout of a receipt must be above zero and at most "
+                        + Durations.text(TIMEOUT_MAX) + ", was " + Durations.text(atMost));
             }
         });
         receivers = List.copyOf(receivers);

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +44,7 @@ final class Attendance {
                     + " members that are awaited, "
                     + (left.getAsBoolean()
                             ? "and this node has left it; join it again"
-                            : "after " + atMost + "; whoever is in no cluster says why in its log"));
+                            : "after " + Durations.text(atMost) + "; whoever is in no cluster says why in its log"));
         });
     }
 

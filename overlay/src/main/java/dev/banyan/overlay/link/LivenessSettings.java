@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
@@ -42,15 +43,22 @@ public record LivenessSettings(
         Duration suspectAfter = section.positiveDuration("suspect-after", Duration.ofSeconds(1));
         Duration deadAfter = section.positiveDuration("dead-after");
         if (pingEvery.compareTo(pingAfter) < 0) {
-            throw section.bad("ping-every", "must not be below ping-after (" + pingAfter + "), was " + pingEvery);
+            throw section.bad(
+                    "ping-every",
+                    "must not be below ping-after (" + Durations.text(pingAfter) + "), was "
+                            + Durations.text(pingEvery));
         }
         if (suspectAfter.compareTo(pingAfter) <= 0) {
             throw section.bad(
-                    "suspect-after", "must be longer than ping-after (" + pingAfter + "), was " + suspectAfter);
+                    "suspect-after",
+                    "must be longer than ping-after (" + Durations.text(pingAfter) + "), was "
+                            + Durations.text(suspectAfter));
         }
         if (deadAfter.compareTo(suspectAfter) <= 0) {
             throw section.bad(
-                    "dead-after", "must be longer than suspect-after (" + suspectAfter + "), was " + deadAfter);
+                    "dead-after",
+                    "must be longer than suspect-after (" + Durations.text(suspectAfter) + "), was "
+                            + Durations.text(deadAfter));
         }
         return new LivenessSettings(
                 pingAfter.toNanos(),

@@ -16,6 +16,7 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicUse;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -329,7 +330,7 @@ public final class LiveShell implements LiveStreams {
         try {
             wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has stopped: nothing is done after {}", delay);
+            LOG.debug("the event loop has stopped: nothing is done after {}", Durations.text(delay));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -40,7 +41,7 @@ final class Audience {
 
     private synchronized void late(CompletableFuture<Done> enough, int count, Duration atMost) {
         if (waiting.removeIf(other -> other.enough() == enough)) {
-            OverlayException refusal = refusal(count, "after " + atMost);
+            OverlayException refusal = refusal(count, "after " + Durations.text(atMost));
             callbacks.execute(() -> enough.completeExceptionally(refusal));
         }
     }

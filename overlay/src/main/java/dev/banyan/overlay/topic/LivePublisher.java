@@ -12,6 +12,7 @@ import dev.banyan.overlay.live.OutgoingStream;
 import dev.banyan.overlay.live.PublisherListener;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.tree.config.Durations;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -294,7 +295,7 @@ final class LivePublisher<T> implements Publisher<T> {
             fail(
                     receipts.takeOverdue(now),
                     waiting -> new OverlayException("no receipt " + ack + " for message " + waiting.number()
-                            + " of publisher " + name() + " within " + timeout
+                            + " of publisher " + name() + " within " + Durations.text(timeout)
                             + "; it is published, and may still reach all"));
             timerRuns = !receipts.isIdle();
             if (timerRuns) {

@@ -70,7 +70,7 @@ class GroupMembershipTest {
         join(group.awaitMembers(1, SOON));
         assertThatThrownBy(() -> join(group.awaitMembers(2, Duration.ofMillis(100))))
                 .hasCauseInstanceOf(OverlayException.class)
-                .hasMessageContaining("group lonely has 1 of the 2 members that are awaited, after PT0.1S");
+                .hasMessageContaining("group lonely has 1 of the 2 members that are awaited, after 100 ms");
     }
 
     @Test

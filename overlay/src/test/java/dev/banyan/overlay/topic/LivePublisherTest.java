@@ -312,7 +312,7 @@ class LivePublisherTest {
         runtime.advance(Duration.ofSeconds(1));
         CompletableFuture<Receipt> later = publisher.publish(bytes(1)).toCompletableFuture();
         runtime.advance(Duration.ofSeconds(1));
-        assertThat(failure(early)).hasMessageContainingAll("ALL", "message 1", "a#7/1", "news", "PT2S");
+        assertThat(failure(early)).hasMessageContainingAll("ALL", "message 1", "a#7/1", "news", "2 s");
         assertThat(later).isNotDone();
         stream().receipt(1, 1);
         runtime.advance(Duration.ofSeconds(1));
@@ -353,7 +353,7 @@ class LivePublisherTest {
         CompletionStage<Done> three = publisher.awaitSubscribers(3, Duration.ofSeconds(5));
         stream().listener.audience(1);
         runtime.advance(Duration.ofSeconds(5));
-        assertThat(failure(three)).hasMessageContainingAll("news", "1 of the 3", "PT5S");
+        assertThat(failure(three)).hasMessageContainingAll("news", "1 of the 3", "5 s");
     }
 
     @Test

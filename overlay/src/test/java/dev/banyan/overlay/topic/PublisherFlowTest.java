@@ -147,7 +147,7 @@ class PublisherFlowTest {
                 .runWith(Sink.seq(), system);
         pumpUntil(() -> stream().asked.contains(1L));
         runtime.advance(Duration.ofSeconds(2));
-        assertFails(receipts, "ALL", "message 1", "PT2S");
+        assertFails(receipts, "ALL", "message 1", "2 s");
         assertThat(stream().closed).isTrue();
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.latency.CoordinateSettings;
 import java.time.Duration;
@@ -150,14 +151,15 @@ public record AttachSettings(
         if (settings.beaconTimeout.compareTo(leastTimeout) < 0) {
             throw s.bad(
                     "beacon-timeout",
-                    "must be at least " + BEACONS_PER_TIMEOUT + " times beacon-interval (" + settings.beaconInterval
-                            + "), was " + settings.beaconTimeout);
+                    "must be at least " + BEACONS_PER_TIMEOUT + " times beacon-interval ("
+                            + Durations.text(settings.beaconInterval) + "), was "
+                            + Durations.text(settings.beaconTimeout));
         }
         if (settings.improveIntervalMax.compareTo(settings.improveInterval) < 0) {
             throw s.bad(
                     "improve-interval-max",
-                    "must not be below improve-interval (" + settings.improveInterval + "), was "
-                            + settings.improveIntervalMax);
+                    "must not be below improve-interval (" + Durations.text(settings.improveInterval) + "), was "
+                            + Durations.text(settings.improveIntervalMax));
         }
         return settings;
     }

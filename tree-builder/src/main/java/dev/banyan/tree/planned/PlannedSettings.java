@@ -1,5 +1,6 @@
 package dev.banyan.tree.planned;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.latency.CoordinateSettings;
@@ -61,14 +62,16 @@ public record PlannedSettings(
         if (hereTimeout.compareTo(hereInterval.multipliedBy(2)) < 0) {
             throw s.bad(
                     "here-timeout",
-                    "must be at least twice here-interval (" + hereInterval
-                            + "), or members are forgotten between two words; was " + hereTimeout);
+                    "must be at least twice here-interval (" + Durations.text(hereInterval)
+                            + "), or members are forgotten between two words; was " + Durations.text(hereTimeout));
         }
         Duration planInterval = s.positiveDuration("plan-interval", Duration.ofSeconds(2));
         Duration renewInterval = s.positiveDuration("renew-interval", Duration.ofSeconds(20));
         if (renewInterval.compareTo(planInterval) < 0) {
             throw s.bad(
-                    "renew-interval", "must be at least plan-interval (" + planInterval + "), was " + renewInterval);
+                    "renew-interval",
+                    "must be at least plan-interval (" + Durations.text(planInterval) + "), was "
+                            + Durations.text(renewInterval));
         }
         int alternativeLimit = s.intBetween(1, PlanMessage.ALTERNATIVES_MAX, "alternative-limit", 8);
         return new PlannedSettings(

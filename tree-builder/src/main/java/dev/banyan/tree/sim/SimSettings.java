@@ -1,5 +1,6 @@
 package dev.banyan.tree.sim;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
@@ -29,10 +30,10 @@ public record SimSettings(
         }
         if (retransmitDelay.isNegative() || jitterMax.isNegative()) {
             throw new IllegalArgumentException("retransmitDelay and jitterMax must not be negative, were "
-                    + retransmitDelay + " and " + jitterMax);
+                    + Durations.text(retransmitDelay) + " and " + Durations.text(jitterMax));
         }
         if (dialTimeout.isNegative() || dialTimeout.isZero()) {
-            throw new IllegalArgumentException("dialTimeout must be positive, was " + dialTimeout);
+            throw new IllegalArgumentException("dialTimeout must be positive, was " + Durations.text(dialTimeout));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
@@ -125,7 +126,7 @@ public record LiveSettings(
     private static Duration atLeast(Duration reportInterval, Section live, String key, Duration otherwise) {
         Duration interval = live.positiveDuration(key, otherwise);
         if (interval.compareTo(reportInterval) < 0) {
-            throw live.bad(key, "must not be less than report-interval, " + reportInterval);
+            throw live.bad(key, "must not be less than report-interval, " + Durations.text(reportInterval));
         }
         return interval;
     }
