@@ -117,7 +117,8 @@ public final class PreloadCommand implements Runnable {
                     false,
                     limit == null ? 0 : limit.bitsPerSecond());
             if (what.contains("://")) {
-                preload(node.client(), Origin.requireUri(what), options);
+                URI uri = Origin.requireUri(what);
+                preload(node.client(), uri, Netrc.read(console, System.getenv()).addLogin(uri, options));
             } else {
                 preload(ImageName.parse(what), options);
             }

@@ -36,6 +36,7 @@ final class BlobReader implements Closeable {
     private final FetchedContent content;
     private final ByteRange range;
     private final boolean onlyCached;
+    private final boolean isUnverified;
     /** Of a whole blob that is still being downloaded. If that fails its check, continuing from the registry must not hide it. */
     private final Optional<MessageDigest> digest;
 
@@ -52,7 +53,7 @@ final class BlobReader implements Closeable {
         this.content = content;
         this.range = range;
         this.onlyCached = onlyCached;
-        boolean isUnverified = content.available() < content.bytes();
+        this.isUnverified = content.available() < content.bytes();
         this.digest =
                 isUnverified && range.bytes() == content.bytes() ? Optional.of(Sha256.create()) : Optional.empty();
         this.position = range.from();
@@ -70,14 +71,28 @@ final class BlobReader implements Closeable {
      * @throws GroupException if the source fails
      */
     int readFirst(byte[] buffer) throws IOException {
-        if (onlyCached || !isFarAhead() || !openRegistry(false)) {
-            stream = content.stream(position);
-        }
+        // The group withholds only the end of a blob until it is verified, so a range without the end needs the whole
+        // blob.
+        boolean needsWhole = isUnverified && range.to() < content.bytes();
+        long needed = needsWhole ? content.bytes() : position - NEAR_BYTES;
+        boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
         try {
+            if (!isOpen) {
+                stream = openGroup(needsWhole);
+            }
             return verified(buffer, readSource(buffer));
         } catch (IOException e) {
             throw new GroupException(e);
         }
+    }
+
+    private InputStream openGroup(boolean whenVerified) throws IOException {
+        if (whenVerified) {
+            try (InputStream end = content.stream(content.bytes() - 1)) {
+                end.readAllBytes();
+            }
+        }
+        return content.stream(position);
     }
 
     /**
@@ -100,7 +115,13 @@ final class BlobReader implements Closeable {
             try {
                 return readSource(buffer);
             } catch (IOException e) {
-                if (onlyCached || position == resumedAt || ++resumeCount > RESUMES_MAX || !openRegistry(true)) {
+                // Without a digest, nothing would check the bytes that the group has delivered so far.
+                boolean isTrusted = isFromRegistry || !isUnverified || digest.isPresent();
+                if (onlyCached
+                        || !isTrusted
+                        || position == resumedAt
+                        || ++resumeCount > RESUMES_MAX
+                        || !openRegistry(true)) {
                     throw e;
                 }
                 resumedAt = position;
@@ -132,17 +153,17 @@ final class BlobReader implements Closeable {
     }
 
     /** Lazy pulls read the index at the end of a layer first. Clients that fetch ranges in parallel should still share a fast download. */
-    private boolean isFarAhead() {
+    private boolean arrivesSoon(long needed) {
         long available = content.available();
-        for (long samples = NEAR.dividedBy(RATE_SAMPLE); position - available > NEAR_BYTES; samples--) {
+        for (long samples = NEAR.dividedBy(RATE_SAMPLE); available < needed; samples--) {
             LockSupport.parkNanos(RATE_SAMPLE.toNanos());
             long before = available;
             available = content.available();
-            if (position - available - NEAR_BYTES > Math.max(0, available - before) * (samples - 1)) {
-                return true;
+            if (needed - available > Math.max(0, available - before) * (samples - 1)) {
+                return false;
             }
         }
-        return false;
+        return true;
     }
 
     /**

@@ -21,9 +21,11 @@ final class ErrorResponse {
 
     private ErrorResponse() {}
 
-    /** Reports a failed request to the registry: with its status, challenges and delay, or as 503 if there was no error status. */
+    /** Reports a failed request to the registry: with its status, its delay and its own challenges, or as 503 if there was no error status. */
     static void send(HttpExchange exchange, OriginException failure, String message) throws IOException {
-        failure.challenges().forEach(challenge -> exchange.responseHeaders().add("WWW-Authenticate", challenge));
+        if (failure.location().isEmpty()) {
+            exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());
+        }
         failure.retryAfter()
                 .map(delay -> delay.plusSeconds(1).minusNanos(1).toSeconds())
                 .ifPresent(seconds -> exchange.responseHeaders().set("Retry-After", seconds));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,9 +99,12 @@ final class Failover {
             return;
         }
         try (OriginAnswer answer = forward()) {
-            if (answer.status() == Status.UNAUTHORIZED && !Origin.isSameServer(resource.uri(), answer.uri())) {
+            boolean isRegistry = Origin.isSameServer(resource.uri(), answer.uri());
+            if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
                 leaveToClient(answer.uri());
             } else if (!Status.isOutage(answer.status()) || !serveCached("the registry returned " + answer.status())) {
+                exchange.responseHeaders()
+                        .set("WWW-Authenticate", isRegistry ? answer.headers("WWW-Authenticate") : List.of());
                 resource.relay(answer);
             }
         }
@@ -149,8 +153,8 @@ final class Failover {
      */
     private static boolean isWorthRepeating(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
-        return failure.retryAfter().isEmpty()
-                && (!isTimeout || failure.location().isPresent());
+        boolean asksToWait = failure.isOutage() && failure.retryAfter().isPresent();
+        return !asksToWait && (!isTimeout || failure.location().isPresent());
     }
 
     private OriginAnswer forward() throws IOException {
@@ -169,6 +173,7 @@ final class Failover {
             return false;
         }
         hasTriedCache = true;
+        pull.limitWait(Optional.empty());
         pull.client().warn(outage + "; serving cached content without authorization");
         try {
             return resource.serveCached();

@@ -11,7 +11,7 @@ final class Relay {
     static final String DIGEST = "Docker-Content-Digest";
     static final int BUFFER_BYTES = 128 * 1024;
 
-    /** The header fields that registry clients read. Cookies and connection options are between the node and the registry. */
+    /** The header fields that registry clients read. Cookies and connection options are between the node and the registry; {@link Failover} decides about challenges. */
     private static final List<String> FORWARDED = List.of(
             "Content-Type",
             "Content-Encoding",
@@ -19,7 +19,6 @@ final class Relay {
             "Accept-Ranges",
             "ETag",
             DIGEST,
-            "WWW-Authenticate",
             "Retry-After",
             "RateLimit-Limit",
             "RateLimit-Remaining",

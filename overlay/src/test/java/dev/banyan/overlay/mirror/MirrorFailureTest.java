@@ -219,8 +219,7 @@ class MirrorFailureTest {
     void itContinuesAlsoFromARegistryThatIgnoresRanges() throws Exception {
         group = Prefix.of(300_000);
         registry = exchange -> exchange.respond(200, LAYER);
-        assertThat(ask("GET", BLOB, "Range", "bytes=10-").body())
-                .isEqualTo(Arrays.copyOfRange(LAYER, 10, LAYER.length));
+        assertThat(ask("GET", BLOB).body()).isEqualTo(LAYER);
     }
 
     @Test
@@ -243,8 +242,18 @@ class MirrorFailureTest {
         assertThat(end.statusCode()).isEqualTo(206);
         assertThat(end.body()).isEqualTo(Arrays.copyOfRange(LAYER, 999_900, 1_000_000));
         assertThat(end.headers().firstValue("Banyan-From")).contains("ORIGIN");
+        group = Prefix.of(LAYER.length);
         assertThat(ask("GET", BLOB, "Range", "bytes=900-999").body()).hasSize(100);
         assertThat(requests).containsExactly("GET " + BLOB + " bytes=999900-999999");
+    }
+
+    @Test
+    void noRangeIsCompletedWithUnverifiedBytesOfTheGroup() throws Exception {
+        group = Optional.of(new Prefix(new byte[300_000], LAYER.length));
+        assertThat(ask("GET", BLOB, "Range", "bytes=0-99").body()).isEqualTo(Arrays.copyOf(LAYER, 100));
+        assertThatThrownBy(() -> ask("GET", BLOB, "Range", "bytes=10-")).isInstanceOf(IOException.class);
+        registry = exchange -> exchange.respond(200, LAYER);
+        assertThat(ask("GET", BLOB, "Range", "bytes=0-99").body()).isEqualTo(LAYER);
     }
 
     @Test

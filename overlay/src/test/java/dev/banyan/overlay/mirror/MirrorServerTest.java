@@ -175,6 +175,27 @@ class MirrorServerTest {
     }
 
     @Test
+    void aChallengeFromTheTargetOfARedirectNeverReachesTheClient() throws Exception {
+        String path = "/v2/team/moved/blobs/" + digest(BLOB);
+        try (WebServer other = new WebServer()) {
+            registry.answer(path, exchange -> {
+                exchange.getResponseHeaders().set("Location", other.uri("/blob").toString());
+                exchange.sendResponseHeaders(307, -1);
+            });
+            for (int status : List.of(401, 403, 429)) {
+                other.answer("/blob", exchange -> {
+                    exchange.getResponseHeaders().set("WWW-Authenticate", CHALLENGE);
+                    exchange.getResponseHeaders().set("Retry-After", "60");
+                    exchange.sendResponseHeaders(status, -1);
+                });
+                HttpResponse<String> response = ask(own, "GET", path);
+                assertThat(response.statusCode()).isEqualTo(status == 401 ? 307 : status);
+                assertThat(response.headers().firstValue("WWW-Authenticate")).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void whoMayNotHaveABlobDoesNotGetItThoughItIsHere() throws Exception {
         String path = "/v2/team/app/blobs/" + digest(BLOB);
         assertThat(ask(own, "GET", path, "Authorization", "Bearer good").statusCode())
