@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Where fetched content goes: stdout, or a file that appears whole or not at all. One thread writes; any thread may close it. */
@@ -49,15 +50,16 @@ final class ContentTarget implements AutoCloseable {
         if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
             return device(absolute, digest);
         }
+        // Not after the file, whose name may be as long as a name can be. Containers share volumes and process IDs.
         Path part = absolute.resolveSibling(
-                "." + absolute.getFileName() + "." + ProcessHandle.current().pid() + ".part");
+                ".banyan-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".part");
         try {
             FileOutputStream out = new FileOutputStream(part.toFile());
             // For a signal, which ends the process without close().
             part.toFile().deleteOnExit();
             return new ContentTarget(absolute, part, out, digest);
         } catch (IOException e) {
-            throw new CommandFailedException("cannot write " + part + " (-o): " + e.getMessage(), e);
+            throw new CommandFailedException("cannot write beside " + file + " (-o): " + e.getMessage(), e);
         }
     }
 

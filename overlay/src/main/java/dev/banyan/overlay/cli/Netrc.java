@@ -2,6 +2,7 @@ package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.origin.Origin;
+import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.overlay.origin.core.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
@@ -102,6 +103,7 @@ final class Netrc {
         Optional<String> login = login(url.bareHost());
         if (login.isEmpty()
                 || url.credentials().isPresent()
+                || OriginSettings.defaults().http().sharing().isSigned(url)
                 || options.headers().keySet().stream().anyMatch("Authorization"::equalsIgnoreCase)) {
             return options;
         }

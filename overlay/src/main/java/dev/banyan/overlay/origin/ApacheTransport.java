@@ -34,6 +34,7 @@ import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.config.TlsConfig;
 import org.apache.hc.client5.http.impl.DefaultHttpRequestRetryStrategy;
 import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
+import org.apache.hc.client5.http.impl.auth.BasicScheme;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
@@ -94,25 +95,19 @@ final class ApacheTransport implements HttpTransport {
 
     private static final ThreadLocal<Exchange> CURRENT = new ThreadLocal<>();
 
-    private final Duration firstByteTimeout;
     private final CloseableHttpClient client;
 
     ApacheTransport(HttpSettings settings) {
         this(settings, () -> new Socket(Proxy.NO_PROXY));
     }
 
-    /** @param sockets creates unconnected sockets */
+    /** With a source of unconnected sockets. */
     ApacheTransport(HttpSettings settings, Supplier<Socket> sockets) {
-        this.firstByteTimeout = settings.firstByteTimeout();
         this.client = HttpClients.custom()
                 .setConnectionManager(pool(new OriginTrust(settings), sockets))
                 .setRoutePlanner(new ProxyPlanner())
                 .setRequestExecutor(new RecordingExecutor())
                 .setRetryStrategy(new StaleConnectionRetry())
-                .setDefaultRequestConfig(RequestConfig.custom()
-                        .setResponseTimeout(Timeout.of(firstByteTimeout))
-                        .setProtocolUpgradeEnabled(false)
-                        .build())
                 .evictIdleConnections(IDLE_MAX)
                 .disableRedirectHandling()
                 .disableContentCompression()
@@ -151,13 +146,17 @@ final class ApacheTransport implements HttpTransport {
     }
 
     @Override
-    public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route)
+    public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
             throws OriginException {
         HttpUriRequestBase request = new HttpUriRequestBase(method, URI.create("/"));
         request.setScheme(url.scheme());
         request.setAuthority(new URIAuthority(url.bareHost(), url.authority().equals(url.host()) ? -1 : url.port()));
         request.setPath(url.target());
         headers.forEach(request::setHeader);
+        request.setConfig(RequestConfig.custom()
+                .setResponseTimeout(Timeout.of(timeout))
+                .setProtocolUpgradeEnabled(false)
+                .build());
         Exchange exchange = new Exchange(route);
         CURRENT.set(exchange);
         try {
@@ -179,7 +178,7 @@ final class ApacheTransport implements HttpTransport {
         } catch (OriginException e) {
             throw e;
         } catch (IOException e) {
-            throw explain(url, route, e);
+            throw explain(url, route, timeout, e);
         } catch (IllegalStateException e) {
             throw new OriginException(Kind.PERMANENT, url + " cannot be downloaded: " + e.getMessage(), e);
         } finally {
@@ -199,9 +198,13 @@ final class ApacheTransport implements HttpTransport {
                 .ifPresent(proxy -> proxy.credentials().ifPresent(credentials -> {
                     String[] parts = credentials.split(":", 2);
                     BasicCredentialsProvider provider = new BasicCredentialsProvider();
-                    provider.setCredentials(
-                            new AuthScope(host(proxy)),
-                            new UsernamePasswordCredentials(parts[0], parts[1].toCharArray()));
+                    UsernamePasswordCredentials login =
+                            new UsernamePasswordCredentials(parts[0], parts[1].toCharArray());
+                    provider.setCredentials(new AuthScope(host(proxy)), login);
+                    // Some proxies reject the first request without a challenge.
+                    BasicScheme basic = new BasicScheme();
+                    basic.initPreemptive(login);
+                    context.resetAuthExchange(host(proxy), basic);
                     context.setCredentialsProvider(provider);
                 }));
         return context;
@@ -218,7 +221,7 @@ final class ApacheTransport implements HttpTransport {
                                 : "; check its rules, or add the host to banyan.origin.no-proxy"));
     }
 
-    private OriginException explain(HttpUrl url, Routes.Route route, IOException failure) {
+    private static OriginException explain(HttpUrl url, Routes.Route route, Duration timeout, IOException failure) {
         if (failure instanceof SSLPeerUnverifiedException) {
             return new OriginException(
                     Kind.PERMANENT,
@@ -261,7 +264,7 @@ final class ApacheTransport implements HttpTransport {
             return new OriginException(
                     Kind.TIMEOUT,
                     url + " does not answer in time" + via.orElse("") + " (banyan.origin.first-byte-timeout is "
-                            + Durations.text(firstByteTimeout) + ")",
+                            + Durations.text(timeout) + ")",
                     failure);
         }
         return OriginException.disconnected(url, failure);

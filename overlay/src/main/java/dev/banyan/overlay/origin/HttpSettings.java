@@ -3,6 +3,7 @@ package dev.banyan.overlay.origin;
 import dev.banyan.overlay.origin.core.SharingRules;
 import dev.banyan.overlay.origin.core.SignatureParameters;
 import dev.banyan.tree.config.Section;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of {@code banyan.origin} that say how origins are contacted.
@@ -30,7 +32,7 @@ public record HttpSettings(
         HostPatterns privateRedirectHosts,
         SharingRules sharing) {
 
-    /** Reads and checks the section. @param environment supplies the proxy and CA variables */
+    /** Reads and checks the section; the environment supplies the proxy and CA variables. */
     public static HttpSettings from(Section section, Map<String, String> environment) {
         String proxy = section.optionalText("proxy").strip();
         if (!proxy.isEmpty() && !proxy.equals(ProxyRules.NONE)) {
@@ -46,8 +48,10 @@ public record HttpSettings(
                 section.optionalPath("ca-file")
                         .or(() -> Optional.ofNullable(environment.get("SSL_CERT_FILE"))
                                 .filter(file -> !file.isBlank())
-                                .map(Path::of)),
-                List.of(environment.getOrDefault("SSL_CERT_DIR", "").split(":", -1)).stream()
+                                .map(Path::of)
+                                // The variable is set for other programs too, and often outlives its file.
+                                .filter(Files::exists)),
+                Stream.of(environment.getOrDefault("SSL_CERT_DIR", "").split(":", -1))
                         .filter(directory -> !directory.isBlank())
                         .map(Path::of)
                         .toList(),

@@ -3,6 +3,7 @@ package dev.banyan.overlay.origin;
 import dev.banyan.overlay.origin.core.HttpUrl;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -27,16 +28,18 @@ interface HttpTransport extends AutoCloseable {
         public abstract void close();
     }
 
-    /** @param headers all lines by name */
+    /** A response, with all lines of each header. */
     record Response(int status, Map<String, List<String>> headers, Body body) {}
 
     /**
      * Sends a request without a body and waits for the response headers.
      *
      * @param route the only addresses that may be connected to
+     * @param timeout for the headers, and for the first byte of the body
      * @throws OriginException if there is no response
      */
-    Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route) throws OriginException;
+    Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
+            throws OriginException;
 
     @Override
     void close();

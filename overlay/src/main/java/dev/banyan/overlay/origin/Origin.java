@@ -10,10 +10,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.NoHttpResponseException;
 
 /** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
@@ -21,9 +24,13 @@ public final class Origin implements AutoCloseable {
     /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
     private static final int MATCH_ATTEMPTS = 3;
 
+    /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
+    private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
+
     private final HttpTransport transport;
     private final Routes routes;
     private final SharingRules rules;
+    private final Duration timeout;
     private final Function<String, Optional<String>> logins;
 
     /**
@@ -33,10 +40,11 @@ public final class Origin implements AutoCloseable {
      */
     public record Opened(OriginContent content, Optional<InputStream> body) {}
 
-    Origin(HttpTransport transport, Routes routes, SharingRules rules, Function<String, Optional<String>> logins) {
+    Origin(HttpTransport transport, Routes routes, HttpSettings settings, Function<String, Optional<String>> logins) {
         this.transport = transport;
         this.routes = routes;
-        this.rules = rules;
+        this.rules = settings.sharing();
+        this.timeout = settings.firstByteTimeout();
         this.logins = logins;
     }
 
@@ -45,10 +53,10 @@ public final class Origin implements AutoCloseable {
         return of(settings, host -> Optional.empty());
     }
 
-    /** @param logins gives {@code user:password} for a host to which no other credentials apply, also after a redirect */
+    /** As the other. {@code logins} gives {@code user:password} for a host without other credentials, also after a redirect. */
     public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
         HttpSettings http = settings.http();
-        return new Origin(new ApacheTransport(http), new Routes(Routes.Resolver.SYSTEM, http), http.sharing(), logins);
+        return new Origin(new ApacheTransport(http), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
     }
 
     /**
@@ -60,7 +68,11 @@ public final class Origin implements AutoCloseable {
         return HttpUrl.parse(text).toUri();
     }
 
-    /** @throws IllegalArgumentException if the URI is not an HTTP URL */
+    /**
+     * The request for a URL.
+     *
+     * @throws IllegalArgumentException if it is not an HTTP URL
+     */
     public static OriginRequest request(URI uri, FetchOptions options) {
         return new OriginRequest(HttpUrl.of(uri), options.headers(), options.digest());
     }
@@ -102,16 +114,18 @@ public final class Origin implements AutoCloseable {
 
     /** The successful response to HEAD. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
     private Optional<ResponseHead> head(OriginRequest request) throws OriginException {
-        try (OriginAnswer answer = send(request, "HEAD", Map.of())) {
-            boolean asksToWait = answer.status() == ResponseHead.TOO_MANY_REQUESTS
-                    || (ResponseHead.isTransient(answer.status())
-                            && answer.header("Retry-After").isPresent());
-            if (asksToWait) {
+        boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
+        RedirectChain chain =
+                new RedirectChain(transport, routes, request, logins, isShortened ? HEAD_TIMEOUT : timeout);
+        try (OriginAnswer answer = chain.follow("HEAD", Map.of(), routes.toRequested(request.url()))) {
+            if (asksToWait(answer.head())) {
                 throw OriginException.refused(request.url(), answer.head());
             }
             return answer.head().isWhole() ? Optional.of(answer.head()) : Optional.empty();
         } catch (OriginException e) {
-            if (e.getCause() instanceof NoHttpResponseException) {
+            if (e.getCause() instanceof NoHttpResponseException
+                    || e.getCause() instanceof ClientProtocolException
+                    || (isShortened && e.isTimeout())) {
                 return Optional.empty();
             }
             throw e;
@@ -121,7 +135,8 @@ public final class Origin implements AutoCloseable {
     private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
         OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(head));
         ResponseHead response = answer.head();
-        if (response.isWhole()) {
+        // A single byte may be the requested range, sent without saying so.
+        if (response.isWhole() && response.contentLength().orElse(Long.MAX_VALUE) > 1) {
             return keepIfUnshared(opened(request, answer));
         }
         answer.close();
@@ -133,7 +148,7 @@ public final class Origin implements AutoCloseable {
             if (found.isEmpty()) {
                 return probe(request, Optional.empty());
             }
-        } else if (!mayRejectProbe(response.status())) {
+        } else if (asksToWait(response) || (request.isContentAddressed() && isDenialOfRegistry(response.status()))) {
             throw OriginException.refused(request.url(), response);
         }
         return found.filter(known -> known.restriction().isEmpty()).isPresent()
@@ -141,9 +156,15 @@ public final class Origin implements AutoCloseable {
                 : keepIfUnshared(get(request));
     }
 
-    /** Whether the status can be a reaction to the probe's range or precondition, as 416 is for an empty file. */
-    private static boolean mayRejectProbe(int status) {
-        return status == 400 || status == 412 || status == ResponseHead.RANGE_NOT_SATISFIABLE || status == 501;
+    private static boolean asksToWait(ResponseHead response) {
+        return response.status() == ResponseHead.TOO_MANY_REQUESTS
+                || (ResponseHead.isTransient(response.status())
+                        && response.header("Retry-After").isPresent());
+    }
+
+    /** Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
+    private static boolean isDenialOfRegistry(int status) {
+        return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
     }
 
     private static Opened keepIfUnshared(Opened opened) {
@@ -188,12 +209,19 @@ public final class Origin implements AutoCloseable {
     public InputStream open(OriginContent content, long offset) throws OriginException {
         OriginRequest request = content.request();
         Representation expected = content.representation();
-        for (int attempt = 0; attempt < MATCH_ATTEMPTS && expected.identity().isPresent(); attempt++) {
+        // Without a length, a part that ends early could not be told from the rest.
+        boolean isProvable = expected.identity().isPresent()
+                && (offset == 0 || expected.length().isPresent());
+        for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
             OriginAnswer answer = send(request, "GET", SharingRules.resumeHeaders(expected, offset));
             ResponseHead response = answer.head();
             boolean hasContent = response.isWhole() || response.status() == ResponseHead.PARTIAL_CONTENT;
             long first = response.firstByte().orElse(Long.MAX_VALUE);
-            if (hasContent && first <= offset && expected.isSameAs(rules.describe(request, response))) {
+            // Only its length shows that a 200 ignores the range, and does not serve it.
+            boolean hasOffset = offset == 0
+                    || !response.isWhole()
+                    || response.contentLength().isPresent();
+            if (hasContent && hasOffset && first <= offset && expected.isSameAs(rules.describe(request, response))) {
                 return skip(request, answer, offset - first);
             }
             answer.close();
@@ -233,11 +261,11 @@ public final class Origin implements AutoCloseable {
     public OriginAnswer askNamedBy(URI server, URI uri, FetchOptions options) throws OriginException {
         OriginRequest request = request(uri, options);
         Routes.Route route = routes.toNamed(request.url(), routes.toRequested(HttpUrl.of(server)));
-        return new RedirectChain(transport, routes, request, logins).follow("GET", Map.of(), route);
+        return new RedirectChain(transport, routes, request, logins, timeout).follow("GET", Map.of(), route);
     }
 
     private OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
-        return new RedirectChain(transport, routes, request, logins)
+        return new RedirectChain(transport, routes, request, logins, timeout)
                 .follow(method, extra, routes.toRequested(request.url()));
     }
 

@@ -64,10 +64,15 @@ public final class OriginDownload {
     private void copy(Sink sink) throws IOException {
         requireRunning();
         try (InputStream body = wiring.origin().get().open(content, position)) {
-            byte[] part = new byte[PART_BYTES];
+            long start = position;
+            byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
             while (position < content.bytes()) {
                 int length = body.read(part, 0, (int) Math.min(part.length, content.bytes() - position));
                 requireRunning();
+                if (length < 0 && position > start) {
+                    // An origin may send less than the requested range.
+                    return;
+                }
                 if (length < 0) {
                     throw OriginException.disconnected(
                             content.request().url(),

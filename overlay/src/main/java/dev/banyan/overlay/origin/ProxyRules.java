@@ -37,7 +37,15 @@ public final class ProxyRules {
      * @throws IllegalArgumentException if it is not an HTTP or HTTPS proxy; the message contains no password
      */
     static HttpUrl parse(String proxy) {
-        return HttpUrl.parse(proxy.contains("://") ? proxy : "http://" + proxy);
+        String url = proxy.contains("://") ? proxy : "http://" + proxy;
+        int start = url.indexOf("://") + "://".length();
+        int end = Math.max(start, url.lastIndexOf('@'));
+        // A proxy URL has no path, so these characters can only belong to a password.
+        String login = url.substring(start, end)
+                .replace("/", "%2F")
+                .replace("?", "%3F")
+                .replace("#", "%23");
+        return HttpUrl.parse(url.substring(0, start) + login + url.substring(end));
     }
 
     /**

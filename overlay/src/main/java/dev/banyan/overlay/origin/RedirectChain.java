@@ -4,6 +4,7 @@ import dev.banyan.overlay.origin.OriginException.Kind;
 import dev.banyan.overlay.origin.core.HttpUrl;
 import dev.banyan.overlay.origin.core.OriginRequest;
 import dev.banyan.overlay.origin.core.ResponseHead;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,15 +32,26 @@ final class RedirectChain {
     private final Routes routes;
     private final OriginRequest request;
     private final Function<String, Optional<String>> logins;
+    private final Duration timeout;
     private final CookieJar cookies = new CookieJar();
 
-    /** @param logins gives {@code user:password} for a host to which no other credentials apply */
+    /**
+     * Prepares a chain.
+     *
+     * @param logins gives {@code user:password} for a host to which no other credentials apply
+     * @param timeout for each response to start
+     */
     RedirectChain(
-            HttpTransport transport, Routes routes, OriginRequest request, Function<String, Optional<String>> logins) {
+            HttpTransport transport,
+            Routes routes,
+            OriginRequest request,
+            Function<String, Optional<String>> logins,
+            Duration timeout) {
         this.transport = transport;
         this.routes = routes;
         this.request = request;
         this.logins = logins;
+        this.timeout = timeout;
     }
 
     /**
@@ -112,17 +124,18 @@ final class RedirectChain {
         headers.put("Accept-Encoding", "identity");
         headers.putAll(ofClient);
         headers.putAll(extra);
-        HttpTransport.Response response = transport.send(method, url, headers, route);
-        return new OriginAnswer(
-                new ResponseHead(url, response.status(), response.headers(), ofClient), response.body());
+        HttpTransport.Response response = transport.send(method, url, headers, route, timeout);
+        ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
+        return new OriginAnswer(headers.containsKey("Range") ? head.toRangeRequest() : head, response.body());
     }
 
     private Map<String, String> clientHeaders(HttpUrl url) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         boolean isRequestedServer = request.url().sharesCredentialsWith(url);
+        boolean isDowngrade = request.url().isSecure() && !url.isSecure();
         url.credentials()
                 .or(() -> isRequestedServer ? request.url().credentials() : Optional.empty())
-                .or(() -> logins.apply(url.bareHost()))
+                .or(() -> isDowngrade ? Optional.empty() : logins.apply(url.bareHost()))
                 .ifPresent(login -> headers.put(AUTHORIZATION, Origin.basicAuthorization(login)));
         if (isRequestedServer) {
             headers.putAll(request.headers());

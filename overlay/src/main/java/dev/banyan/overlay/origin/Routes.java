@@ -51,7 +51,7 @@ final class Routes {
         return to(url, true);
     }
 
-    /** The route to a URL that a server named, in a redirect or an authentication challenge. @param from the route to that server */
+    /** The route to a URL that the server behind {@code from} named, in a redirect or an authentication challenge. */
     Route toNamed(HttpUrl url, Route from) throws OriginException {
         return to(url, from.isPrivate() || settings.privateRedirectHosts().matches(url));
     }

@@ -99,7 +99,7 @@ class GetCommandTest {
 
     @Test
     void withoutANodeTheServerIsAskedDirectly() {
-        Path file = directory.resolve("direct.tar");
+        Path file = directory.resolve("d".repeat(255));
         assertThat(get(directory.resolve("none.conf"), url(), "-o", file.toString()))
                 .as(console.err())
                 .isEqualTo(ExitCode.OK);
@@ -148,7 +148,7 @@ class GetCommandTest {
         assertThat(console.err()).contains("not " + other);
         assertThat(get(directory.resolve("none.conf"), url(), "-o", file.toString(), "--digest", other))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(directory).isDirectoryNotContaining(path -> path.toString().contains("wrong.tar"));
+        assertThat(directory).isDirectoryNotContaining(path -> path.toString().matches(".*(wrong.tar|part)"));
     }
 
     @Test
@@ -260,7 +260,7 @@ class GetCommandTest {
                     .isEqualTo(ExitCode.FAILED);
         }
         assertThat(console.err()).contains("(--timeout)");
-        assertThat(directory).isDirectoryNotContaining(path -> path.toString().contains("silent"));
+        assertThat(directory).isDirectoryNotContaining(path -> path.toString().matches(".*(silent|part)"));
     }
 
     @Test

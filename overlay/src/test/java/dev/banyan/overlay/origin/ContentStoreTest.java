@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,21 @@ class ContentStoreTest {
                         .orElseThrow())
                 .contains("101 bytes");
         assertThat(has("key 1")).isTrue();
+    }
+
+    @Test
+    void aFullDiskEvictsBeforeTheLimitIsReachedButNotInVain() throws IOException {
+        Path foreign = Files.write(store.directory().resolve("notes.txt"), new byte[30]);
+        long metadata = 64 * 1024;
+        assertThat(store.space()
+                        .reserve("new", 10, OptionalLong.of(0), path -> false, removed::add)
+                        .orElseThrow())
+                .contains("banyan.origin.directory");
+        assertThat(removed).isEmpty();
+        assertThat(store.space().reserve("new", 10, OptionalLong.of(metadata), path -> false, removed::add))
+                .isEmpty();
+        assertThat(removed).containsExactly("key 1");
+        assertThat(foreign).exists();
     }
 
     @Test

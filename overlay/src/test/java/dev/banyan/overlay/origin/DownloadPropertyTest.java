@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,7 @@ class DownloadPropertyTest {
             this.origin = new Origin(
                     new InMemory(scenario),
                     new Routes(Routes.Resolver.SYSTEM, SETTINGS),
-                    SETTINGS.sharing(),
+                    SETTINGS,
                     host -> Optional.empty());
             AtomicLong nanos = new AtomicLong();
             this.wiring = new OriginWiring(
@@ -91,7 +92,8 @@ class DownloadPropertyTest {
 
     private record InMemory(OriginScenario scenario) implements HttpTransport {
         @Override
-        public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route) {
+        public Response send(
+                String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout) {
             OriginScenario.Response response = scenario.answer(method, url.target(), headers::get);
             Map<String, List<String>> lines = new TreeMap<>();
             response.headers().forEach((name, value) -> lines.put(name, List.of(value)));

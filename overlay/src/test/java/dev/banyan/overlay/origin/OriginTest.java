@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FetchOptions;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -209,6 +210,81 @@ class OriginTest {
         assertThat(server.requests()).containsExactly("HEAD /once", "GET /once");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRangeThatIsServedWithStatus200IsNotTakenForTheWholeFile(boolean saysSo) throws Exception {
+        server.answer("/slices", exchange -> {
+            String range = exchange.getRequestHeaders()
+                    .getOrDefault("Range", List.of("bytes=0-"))
+                    .get(0);
+            int first = Integer.parseInt(range.replaceAll("bytes=|-.*", ""));
+            int end = range.endsWith("-0") ? 1 : CONTENT.length;
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            if (saysSo) {
+                exchange.getResponseHeaders()
+                        .set("Content-Range", "bytes " + first + "-" + (end - 1) + "/" + CONTENT.length);
+            }
+            exchange.sendResponseHeaders(200, end - first);
+            exchange.getResponseBody().write(CONTENT, first, end - first);
+        });
+        OriginContent found = check(server.uri("/slices"), PLAIN);
+        assertThat(found.bytes()).isEqualTo(CONTENT.length);
+        if (saysSo) {
+            assertThat(read(found, 13)).asString().isEqualTo("of a server");
+        } else {
+            assertThatThrownBy(() -> read(found, 13)).hasMessageContaining("changed at the origin");
+        }
+    }
+
+    @Test
+    void aDownloadFollowsTheRangesThatTheOriginChoosesToSend() throws Exception {
+        server.answer("/blocks", exchange -> {
+            String range = exchange.getRequestHeaders()
+                    .getOrDefault("Range", List.of("bytes=0-"))
+                    .get(0);
+            int first = Integer.parseInt(range.replaceAll("bytes=|-.*", "")) / 4 * 4;
+            int end = Math.min(CONTENT.length, first + 7);
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            exchange.getResponseHeaders()
+                    .set("Content-Range", "bytes " + first + "-" + (end - 1) + "/" + CONTENT.length);
+            exchange.sendResponseHeaders(206, end - first);
+            exchange.getResponseBody().write(CONTENT, first, end - first);
+        });
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        OriginWiring wiring =
+                new OriginWiring(() -> origin, Runnable::run, new GivenBytes(), System::nanoTime, time -> {
+                    throw new AssertionError("a short range is no reason to wait");
+                });
+        new OriginDownload(wiring, check(server.uri("/blocks"), PLAIN), Retries.ofNode())
+                .run(0, (bytes, length) -> copy.write(bytes, 0, length));
+        assertThat(copy.toByteArray()).isEqualTo(CONTENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 404, 503})
+    void aServerThatRejectsRangesIsAskedForTheWholeFile(int status) throws Exception {
+        server.answer("/plain", exchange -> {
+            if (exchange.getRequestHeaders().containsKey("Range")) {
+                exchange.sendResponseHeaders(status, -1);
+            } else {
+                server.send(exchange, CONTENT, "\"1\"");
+            }
+        });
+        assertThat(read(check(server.uri("/plain"), PLAIN), 0)).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void aServerThatNeverAnswersHeadIsAskedWithGet() throws Exception {
+        CountDownLatch never = new CountDownLatch(1);
+        server.answer("/hangs", exchange -> {
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                WebServer.await(never);
+            }
+            server.send(exchange, CONTENT, "\"1\"");
+        });
+        assertThat(check(server.uri("/hangs"), PLAIN).bytes()).isEqualTo(CONTENT.length);
+    }
+
     @Test
     void aRangeOfTheClientIsDownloadedAsItIs() throws Exception {
         Origin.Opened opened =
@@ -256,12 +332,11 @@ class OriginTest {
     void aProxyWithAPasswordIsAskedForAHostThatOnlyItKnows() throws Exception {
         server.answer("/proxied", exchange -> {
             String login = exchange.getRequestHeaders().getFirst("Proxy-Authorization");
-            if (Origin.basicAuthorization("me:p@ss").equals(login)) {
+            if (Origin.basicAuthorization("me:p@s#/s").equals(login)) {
                 exchange.getResponseHeaders()
                         .set("Asked", exchange.getRequestURI().toString());
                 exchange.sendResponseHeaders(200, -1);
             } else {
-                exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"proxy\"");
                 exchange.sendResponseHeaders(407, -1);
             }
         });
@@ -270,7 +345,7 @@ class OriginTest {
             throw new UnknownHostException(host);
         };
         String proxy = server.uri("").getAuthority();
-        try (Origin right = TestSettings.origin("", Map.of("http_proxy", "me:p%40ss@" + proxy), none);
+        try (Origin right = TestSettings.origin("", Map.of("http_proxy", "me:p@s#/s@" + proxy), none);
                 Origin wrong = TestSettings.origin("", Map.of("http_proxy", "me:secret@" + proxy), none);
                 OriginAnswer answer = right.ask(uri, PLAIN, "GET")) {
             assertThat(answer.header("Asked")).contains(uri.toString());

@@ -9,6 +9,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RetriesTest {
+    @Test
+    void aNodeReportsALongRetryAfterBeforeTheFirstByteAndAClientObeysIt() {
+        Optional<Duration> asked = Optional.of(Duration.ofSeconds(30));
+        assertThat(Retries.ofNode().afterOutage(true, asked, 0, 0)).isEmpty();
+        assertThat(Retries.ofNode().afterOutage(true, asked, 1, 0)).isEqualTo(asked);
+        assertThat(Retries.upTo(Duration.ofMinutes(1)).afterOutage(true, asked, 0, 0))
+                .isEqualTo(asked);
+        assertThat(Retries.upTo(Duration.ofSeconds(29)).afterOutage(true, asked, 0, 0))
+                .isEmpty();
+    }
+
     private long nowNanos = 7;
     private final Retries retries = Retries.ofNode();
 

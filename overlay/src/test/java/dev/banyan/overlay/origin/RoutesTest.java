@@ -156,8 +156,8 @@ class RoutesTest {
                 throw new ConnectException("Connection refused");
             }
         });
-        try (Origin origin = new Origin(
-                neverConnects, new Routes(this::resolve, settings), settings.sharing(), host -> Optional.empty())) {
+        try (Origin origin =
+                new Origin(neverConnects, new Routes(this::resolve, settings), settings, host -> Optional.empty())) {
             for (String host : List.of("two.test", "metadata.test")) {
                 assertThatThrownBy(() -> origin.ask(URI.create("http://" + host), FetchOptions.defaults(), "GET"))
                         .isInstanceOf(OriginException.class);

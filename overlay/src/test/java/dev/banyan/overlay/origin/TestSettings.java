@@ -23,9 +23,6 @@ final class TestSettings {
     static Origin origin(String section, Map<String, String> environment, Routes.Resolver resolver) {
         HttpSettings settings = http(section, environment);
         return new Origin(
-                new ApacheTransport(settings),
-                new Routes(resolver, settings),
-                settings.sharing(),
-                host -> Optional.empty());
+                new ApacheTransport(settings), new Routes(resolver, settings), settings, host -> Optional.empty());
     }
 }

@@ -12,7 +12,7 @@ final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /** Encodes text as UTF-8. @param alsoForbidden characters that this part of a URL cannot hold although others can */
+    /** Encodes text as UTF-8, including characters that only this part of a URL forbids. */
     static String encode(String text, String alsoForbidden) {
         return encode(text.getBytes(StandardCharsets.UTF_8), FORBIDDEN + alsoForbidden);
     }
@@ -40,7 +40,7 @@ final class PercentEncoding {
         return at + 2 < bytes.length && HexFormat.isHexDigit(bytes[at + 1]) && HexFormat.isHexDigit(bytes[at + 2]);
     }
 
-    /** Decodes escapes as UTF-8. @param keepAscii whether escaped ASCII characters, which may be delimiters, stay escaped */
+    /** Decodes escapes as UTF-8; optionally not those of ASCII characters, which may be delimiters. */
     static String decode(String text, boolean keepAscii) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream decoded = new ByteArrayOutputStream();

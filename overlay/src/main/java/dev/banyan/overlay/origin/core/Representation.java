@@ -15,10 +15,12 @@ public record Representation(OptionalLong length, Optional<Identity> identity, O
     /** Identifies bytes, together with their length. */
     public sealed interface Identity {}
 
-    /** @param digest that the client requires: {@code sha256:} and 64 hexadecimal digits */
+    /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits */
     public record ByDigest(String digest) implements Identity {}
 
     /**
+     * A strong validator, and what it applies to.
+     *
      * @param address of the requested resource, as {@link SharingRules#address} gives it
      * @param variant a hash of the redirect target and of the request headers that select the content; empty if there are none
      */

@@ -115,7 +115,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                 : OptionalLong.empty();
     }
 
-    /** The wait that {@code Retry-After} requests. @param now used for a date if the response has no {@code Date} */
+    /** The wait that {@code Retry-After} requests. A date is compared with the response's {@code Date}, else with {@code now}. */
     public Optional<Duration> retryAfter(Instant now) {
         return header("Retry-After")
                 .filter(value -> value.matches("\\d{1,9}"))
@@ -123,6 +123,13 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                 .or(() -> date("Retry-After")
                         .map(until -> Duration.between(date("Date").orElse(now), until))
                         .map(wait -> wait.isNegative() ? Duration.ZERO : wait));
+    }
+
+    /** This response as one to a request with {@code Range}: some servers send the range with status 200. */
+    public ResponseHead toRangeRequest() {
+        return isWhole() && header("Content-Range").isPresent()
+                ? new ResponseHead(url, PARTIAL_CONTENT, headers, sent)
+                : this;
     }
 
     /** This response with the header values of a 304 that confirmed it (RFC 9111, 3.2). */

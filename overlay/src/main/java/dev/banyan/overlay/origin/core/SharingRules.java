@@ -108,6 +108,13 @@ public record SharingRules(SignatureParameters signatures) {
         return url + (query.isEmpty() ? "" : QUERY_HASH + CacheKeys.hash(query).substring(0, QUERY_HASH_CHARS));
     }
 
+    /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */
+    public boolean isSigned(HttpUrl url) {
+        return url.query()
+                .filter(query -> !signatures.strip(query).equals(query))
+                .isPresent();
+    }
+
     /** The current key of content that an earlier release cached under a key with the query in clear text. Other keys are unchanged. */
     public String upgradeKey(String key) {
         String[] parts = key.split(" ", 2);

@@ -1,0 +1,132 @@
+package dev.banyan.overlay.fetch.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.directory.DirectoryEffect;
+import dev.banyan.overlay.bulk.directory.EndCause;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FetchCoreTest {
+    private static final NodeId SELF = new NodeId("self", 1, "self:7360");
+    private static final NodeId OTHER = new NodeId("other", 1, "other:7360");
+    private static final String KEY = "sha256:content";
+    private static final long SECOND = 1_000_000_000;
+    private static final FetchRequest REQUEST = new FetchRequest(KEY, 100, "url", FetchRequest.Mode.DOWNLOAD);
+
+    private final FetchCore core = new FetchCore(SELF);
+
+    private static TransferHeader header(NodeId source, long grant, long bytes) {
+        return new TransferHeader(
+                new TransferId(source.name(), source.incarnation(), grant),
+                source,
+                "file",
+                bytes,
+                FileTraits.UNKNOWN,
+                TransferHeader.CHUNK_BYTES_MIN,
+                1,
+                Optional.empty(),
+                Optional.of(new OriginFetch(KEY, grant)));
+    }
+
+    private TransferHeader downloading() {
+        core.request(0, REQUEST);
+        assertThat(core.granted(KEY, 1)).containsExactly(new FetchEffect.StartDownload(KEY, 1, false));
+        TransferHeader header = header(SELF, 1, 100);
+        core.started(header, true);
+        return header;
+    }
+
+    private TransferHeader receiving() {
+        core.request(0, REQUEST);
+        TransferHeader header = header(OTHER, 1, 100);
+        core.started(header, true);
+        return header;
+    }
+
+    private static Optional<Fallback> fallback(List<FetchEffect> effects) {
+        return effects.stream()
+                .filter(FetchEffect.Fail.class::isInstance)
+                .map(effect -> ((FetchEffect.Fail) effect).fallback())
+                .findFirst();
+    }
+
+    @Test
+    void onlyTheCauseCodeSaysThatAPeersContentIsWrong() {
+        TransferHeader first = receiving();
+        assertThat(core.ended(0, first, new DirectoryEffect.End(first.id(), "what came has the digest x", false)))
+                .isEmpty();
+
+        TransferHeader second = receiving();
+        DirectoryEffect.End coded =
+                new DirectoryEffect.End(second.id(), "any text", false, Optional.of(EndCause.WRONG_CONTENT));
+        assertThat(fallback(core.ended(0, second, coded))).contains(Fallback.NONE);
+    }
+
+    @Test
+    void wrongContentIsRejectedForAWhileButOnlyFromTheSameUrl() {
+        core.downloadFailed(0, downloading(), DownloadFailure.WRONG_CONTENT, "wrong");
+        assertThat(core.rejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("wrong", Fallback.NONE));
+        assertThat(core.rejection(SECOND, new FetchRequest(KEY, 100, "other url", FetchRequest.Mode.DOWNLOAD)))
+                .isEmpty();
+        assertThat(core.rejection(10 * SECOND, REQUEST)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REJECTED, BYPASS", "CACHE, BYPASS", "OUTAGE, NONE", "WRONG_CONTENT, NONE"})
+    void clientsGoToTheOriginThemselvesIfThatMayHelp(DownloadFailure failure, Fallback expected) {
+        List<FetchEffect> effects = core.downloadFailed(0, downloading(), failure, "reason");
+        assertThat(fallback(effects)).contains(expected);
+        assertThat(effects).contains(new FetchEffect.StopDownload(KEY), new FetchEffect.Forget(KEY));
+    }
+
+    @Test
+    void aDamagedCopyFromTheGroupSendsClientsToTheOrigin() {
+        receiving();
+        assertThat(fallback(core.receivedWrongContent(0, KEY, "damaged"))).contains(Fallback.BYPASS);
+        assertThat(core.rejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("damaged", Fallback.BYPASS));
+    }
+
+    @Test
+    void aTransferOfAnotherLengthIsNotReceived() {
+        core.request(0, REQUEST);
+        TransferHeader longer = header(OTHER, 1, 101);
+        assertThat(fallback(core.started(longer, true))).contains(Fallback.BYPASS);
+        assertThat(core.role(longer)).isEqualTo(FetchCore.Role.PASS_ON);
+    }
+
+    @Test
+    void aDownloadThatAnotherMemberTakesOverStopsWithoutFailingItsClients() {
+        TransferHeader own = downloading();
+        assertThat(core.ended(0, own, new DirectoryEffect.End(own.id(), "superseded", true)))
+                .containsExactly(new FetchEffect.StopDownload(KEY));
+        assertThat(core.downloadFailed(0, own, DownloadFailure.OUTAGE, "late")).isEmpty();
+        assertThat(core.stateChanged(own, new MemberState.Failed("late"))).isEmpty();
+    }
+
+    @Test
+    void aNodeWhoseClientsAllowNoDownloadNeverStartsOne() {
+        core.request(0, new FetchRequest(KEY, 100, "url", FetchRequest.Mode.GROUP_ONLY));
+        assertThat(core.granted(KEY, 1)).containsExactly(new FetchEffect.ServeCached(KEY, 1));
+        assertThat(core.tick(SECOND)).isEmpty();
+        assertThat(fallback(core.tick(2 * SECOND))).contains(Fallback.NONE);
+    }
+
+    @Test
+    void theEvictionOfAnOlderCopyLeavesANewDownloadAlone() {
+        TransferHeader own = downloading();
+        assertThat(core.evicted(KEY)).isEmpty();
+        core.stateChanged(own, new MemberState.Verified());
+        assertThat(core.evicted(KEY)).contains(new FetchEffect.Forget(KEY));
+        assertThat(core.isCached(KEY)).isFalse();
+    }
+}
