@@ -64,12 +64,15 @@ final class Download {
     }
 
     private void run(GrowingCopy copy) {
+        DownloadFailure wrong = DownloadFailure.WRONG_AFTER_RESUMING;
         try {
-            download.run(copy.resume(), copy::append);
+            long offset = copy.resume();
+            wrong = offset == 0 ? DownloadFailure.WRONG_CONTENT : wrong;
+            download.run(offset, copy::append);
         } catch (OriginException e) {
             fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
         } catch (StoreException e) {
-            fail(copy, copy.isWrong() ? DownloadFailure.WRONG_CONTENT : DownloadFailure.CACHE, e);
+            fail(copy, copy.isWrong() ? wrong : DownloadFailure.CACHE, e);
         } catch (IOException e) {
             fail(copy, DownloadFailure.OUTAGE, e);
         } catch (RuntimeException e) {

@@ -323,7 +323,7 @@ final class Fetches {
     private static SharedCopy.Failure failure(
             String name, String reason, Fallback fallback, @Nullable Throwable cause) {
         return new SharedCopy.Failure(
-                fallback == Fallback.NONE ? "cannot fetch " + name + ": " + reason : reason, fallback, cause);
+                fallback == Fallback.BYPASS ? reason : "cannot fetch " + name + ": " + reason, fallback, cause);
     }
 
     private void later(Supplier<List<FetchEffect>> input) {

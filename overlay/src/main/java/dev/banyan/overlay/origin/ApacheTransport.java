@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -74,12 +76,15 @@ final class ApacheTransport implements HttpTransport {
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(10);
 
     private static final Timeout HANDSHAKE_TIMEOUT = Timeout.ofSeconds(30);
+    /** For all addresses of a host, the tunnel and the handshake together. */
+    private static final Duration CONNECTING_MAX = Duration.ofMinutes(1);
+
     private static final TimeValue IDLE_MAX = TimeValue.ofSeconds(30);
     /** Above the concurrent downloads, mirror requests and admin streams of a node together. */
     private static final int CONNECTIONS_MAX = 1024;
 
-    private static final int HEADER_LINE_BYTES_MAX = 64 * 1024;
-    private static final int HEADER_COUNT_MAX = 256;
+    private static final int HEADER_LINE_BYTES_MAX = 24 * 1024;
+    private static final int HEADER_COUNT_MAX = 100;
 
     /** One request, on the thread that sends it. The library's resolver has no other way to learn the checked addresses. */
     private static final class Exchange {
@@ -159,6 +164,10 @@ final class ApacheTransport implements HttpTransport {
                 .build());
         Exchange exchange = new Exchange(route);
         CURRENT.set(exchange);
+        // The timeout applies to each read, so an origin could trickle its headers for ever.
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        var unused = answered.orTimeout(timeout.plus(CONNECTING_MAX).toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(late -> request.cancel());
         try {
             ClassicHttpResponse response = client.executeOpen(host(url), request, context(route));
             HttpClientConnection connection = exchange.connection;
@@ -182,6 +191,7 @@ final class ApacheTransport implements HttpTransport {
         } catch (IllegalStateException e) {
             throw new OriginException(Kind.PERMANENT, url + " cannot be downloaded: " + e.getMessage(), e);
         } finally {
+            answered.complete(true);
             CURRENT.remove();
         }
     }

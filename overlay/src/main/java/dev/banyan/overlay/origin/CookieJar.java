@@ -15,9 +15,14 @@ import org.apache.hc.core5.http.message.BasicHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cookies of one redirect chain (RFC 6265). The limits on redirects and response headers bound their number. One thread. */
+/** The cookies of one redirect chain (RFC 6265). One thread. */
 final class CookieJar {
     private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
+
+    /** What RFC 6265, 6.1 requires of clients. */
+    private static final int COUNT_MAX = 50;
+
+    private static final int LINE_CHARS_MAX = 4096;
 
     private final BasicCookieStore cookies = new BasicCookieStore();
 
@@ -29,6 +34,9 @@ final class CookieJar {
     /** Stores the cookies of the {@code Set-Cookie} lines that a URL answered with. */
     void store(HttpUrl url, List<String> lines) {
         for (String line : lines) {
+            if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COUNT_MAX) {
+                continue;
+            }
             try {
                 for (Cookie cookie : Rules.SPEC.parse(new BasicHeader("Set-Cookie", line), origin(url))) {
                     Rules.SPEC.validate(cookie, origin(url));

@@ -151,7 +151,13 @@ public final class FetchResult implements FetchedContent {
         if (!failed.equals(copy)) {
             return;
         }
-        if (failure.fallback() == Fallback.REJOIN && rejoins++ < REJOINS_MAX) {
+        int rejoinsMax = switch (failure.fallback()) {
+            case REJOIN -> REJOINS_MAX;
+            case RETRY_ONCE -> 1;
+            case BYPASS, NONE -> 0;
+        };
+        if (rejoins < rejoinsMax) {
+            rejoins++;
             join();
         } else {
             bypassAfter(failure);
@@ -159,7 +165,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     private void bypassAfter(SharedCopy.Failure failure) throws SharedCopy.Failure {
-        if (failure.fallback() == Fallback.NONE || content == null) {
+        if (failure.fallback() == Fallback.NONE || failure.fallback() == Fallback.RETRY_ONCE || content == null) {
             throw failure;
         }
         bypass(String.valueOf(failure.getMessage()));
@@ -191,13 +197,14 @@ public final class FetchResult implements FetchedContent {
     InputStream download(long offset) throws IOException {
         InputStream held = unread.getAndSet(null);
         if (held != null && offset == 0) {
+            commit();
             return held;
         }
         Optional.ofNullable(held).ifPresent(Origin::close);
         OriginContent expected = offered();
         if (expected.representation().identity().isPresent()) {
             try {
-                return wiring.origin().get().open(expected, offset);
+                return commitTo(expected, wiring.origin().get().open(expected, offset));
             } catch (OriginException e) {
                 if (!e.isChanged() || committed || offset > 0) {
                     throw e;
@@ -205,6 +212,16 @@ public final class FetchResult implements FetchedContent {
             }
         }
         return adopt(wiring.origin().get().get(expected.request()));
+    }
+
+    /** Another reader may have adopted other content while this response was awaited. */
+    private synchronized InputStream commitTo(OriginContent expected, InputStream body) throws OriginException {
+        if (!expected.equals(content)) {
+            Origin.close(body);
+            throw OriginException.changed(expected.request().url());
+        }
+        committed = true;
+        return body;
     }
 
     /** Takes a response that nothing proves equal to the earlier ones. {@link DeliveredBlocks} compares it with what readers have got. */
@@ -221,6 +238,7 @@ public final class FetchResult implements FetchedContent {
             content = now.content();
             version = CacheKeys.hash(identityOf(now.content().representation()));
         }
+        committed = true;
         return body;
     }
 

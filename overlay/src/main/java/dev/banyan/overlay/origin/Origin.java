@@ -264,6 +264,17 @@ public final class Origin implements AutoCloseable {
         return new RedirectChain(transport, routes, request, logins, timeout).follow("GET", Map.of(), route);
     }
 
+    /**
+     * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is guarded like a redirect.
+     *
+     * @param naming may be closed
+     */
+    public OriginAnswer askNamedBy(OriginAnswer naming, URI uri, FetchOptions options) throws OriginException {
+        OriginRequest request = request(uri, options);
+        return new RedirectChain(transport, routes, request, logins, timeout)
+                .follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
+    }
+
     private OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
         return new RedirectChain(transport, routes, request, logins, timeout)
                 .follow(method, extra, routes.toRequested(request.url()));

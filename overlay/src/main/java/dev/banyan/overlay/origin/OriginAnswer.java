@@ -11,15 +11,21 @@ import java.util.Optional;
 /** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
     private final ResponseHead head;
+    private final Routes.Route route;
     private final HttpTransport.Body body;
 
-    OriginAnswer(ResponseHead head, HttpTransport.Body body) {
+    OriginAnswer(ResponseHead head, Routes.Route route, HttpTransport.Body body) {
         this.head = head;
+        this.route = route;
         this.body = body;
     }
 
     ResponseHead head() {
         return head;
+    }
+
+    Routes.Route route() {
+        return route;
     }
 
     /** The HTTP status. */

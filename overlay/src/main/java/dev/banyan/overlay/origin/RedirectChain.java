@@ -116,7 +116,7 @@ final class RedirectChain {
 
     private OriginAnswer send(String method, HttpUrl url, Map<String, String> extra, Routes.Route route)
             throws OriginException {
-        Map<String, String> ofClient = clientHeaders(url);
+        Map<String, String> ofClient = clientHeaders(url, route);
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.put("User-Agent", "banyan");
         headers.put("Accept", "*/*");
@@ -126,16 +126,19 @@ final class RedirectChain {
         headers.putAll(extra);
         HttpTransport.Response response = transport.send(method, url, headers, route, timeout);
         ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
-        return new OriginAnswer(headers.containsKey("Range") ? head.toRangeRequest() : head, response.body());
+        return new OriginAnswer(headers.containsKey("Range") ? head.toRangeRequest() : head, route, response.body());
     }
 
-    private Map<String, String> clientHeaders(HttpUrl url) {
+    private Map<String, String> clientHeaders(HttpUrl url, Routes.Route route) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         boolean isRequestedServer = request.url().sharesCredentialsWith(url);
-        boolean isDowngrade = request.url().isSecure() && !url.isSecure();
+        // A redirect must not lure a stored password onto an unencrypted connection.
+        boolean mayLogIn = isRequestedServer
+                || url.isSecure()
+                || (route.isPrivate() && !request.url().isSecure());
         url.credentials()
                 .or(() -> isRequestedServer ? request.url().credentials() : Optional.empty())
-                .or(() -> isDowngrade ? Optional.empty() : logins.apply(url.bareHost()))
+                .or(() -> mayLogIn ? logins.apply(url.bareHost()) : Optional.empty())
                 .ifPresent(login -> headers.put(AUTHORIZATION, Origin.basicAuthorization(login)));
         if (isRequestedServer) {
             headers.putAll(request.headers());

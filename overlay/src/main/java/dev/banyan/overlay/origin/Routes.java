@@ -5,6 +5,7 @@ import dev.banyan.overlay.origin.core.HttpUrl;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,18 +97,34 @@ final class Routes {
         }
     }
 
-    private static boolean isMetadata(InetAddress address) {
+    /** The IPv4 address that a NAT64 gateway would connect to (64:ff9b::/96); any other address unchanged. */
+    private static InetAddress translated(InetAddress address) {
+        byte[] bytes = address.getAddress();
+        if (!address.getHostAddress().startsWith("64:ff9b:0:0:0:0:")) {
+            return address;
+        }
+        try {
+            return InetAddress.getByAddress(Arrays.copyOfRange(bytes, bytes.length - Integer.BYTES, bytes.length));
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("four bytes are an address", e);
+        }
+    }
+
+    private static boolean isMetadata(InetAddress given) {
+        InetAddress address = translated(given);
         return address.isLinkLocalAddress() || METADATA.contains(address.getHostAddress());
     }
 
-    static boolean isPrivate(InetAddress address) {
+    static boolean isPrivate(InetAddress given) {
+        InetAddress address = translated(given);
         int first = address.getAddress()[0] & 0xff;
         int second = address.getAddress()[1] & 0xff;
-        // fc00::/7; 0.0.0.0/8 and the carrier-grade NAT range 100.64.0.0/10.
+        // fc00::/7; 0.0.0.0/8 and carrier-grade NAT, 100.64.0.0/10. Local NAT64 is 64:ff9b:1::/48.
         boolean isReserved = address instanceof Inet6Address
                 ? (first & 0xfe) == 0xfc
                 : first == 0 || (first == 100 && second >> 6 == 1);
         return isReserved
+                || address.getHostAddress().startsWith("64:ff9b:1:")
                 || address.isLoopbackAddress()
                 || address.isSiteLocalAddress()
                 || address.isAnyLocalAddress()

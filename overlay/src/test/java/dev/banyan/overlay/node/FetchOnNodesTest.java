@@ -12,11 +12,13 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.bulk.store.Digests;
 import dev.banyan.overlay.origin.ContentStore;
 import dev.banyan.overlay.origin.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +150,37 @@ class FetchOnNodesTest {
     }
 
     @Test
+    void aWrongUrlForADigestDoesNotFailTheClientWithTheRightOne() throws Exception {
+        byte[] content = content(200_000);
+        FetchOptions options = FetchOptions.defaults()
+                .withDigest(
+                        Digests.KEY + HexFormat.of().formatHex(Digests.sha256().digest(content)));
+        CountDownLatch bothWait = new CountDownLatch(1);
+        try (WebServer server = new WebServer()
+                        .file("/right", content, "\"1\"")
+                        .file("/wrong", new byte[content.length], "\"1\"");
+                Nodes nodes = nodes()) {
+            Nodes.Party party = nodes.party("g");
+            server.eachPart(() -> WebServer.await(bothWait));
+            FetchedContent wrong = party.at("a")
+                    .fetch(server.uri("/wrong"), options)
+                    .toCompletableFuture()
+                    .join();
+            await().until(() -> server.requests().contains("GET /wrong"));
+            FetchedContent right = party.at("b")
+                    .fetch(server.uri("/right"), options)
+                    .toCompletableFuture()
+                    .join();
+            await().until(() -> right.from() == FetchedContent.From.GROUP);
+            bothWait.countDown();
+
+            assertThatThrownBy(() -> read(nodes, "a", wrong).join()).hasMessageContaining("not sha256:");
+            await().until(() -> right.available() == 0);
+            assertThat(read(nodes, "b", right).join().toArray()).isEqualTo(content);
+        }
+    }
+
+    @Test
     void anAddressMayBeLongAndItsNameUnusual() throws Exception {
         byte[] content = content(70_000);
         try (WebServer server = new WebServer().file("/a\u0085b", content, "\"1\"");
@@ -222,7 +255,7 @@ class FetchOnNodesTest {
         try (WebServer server = new WebServer().file("/model", content, "\"1\"");
                 Nodes nodes = nodes()) {
             Nodes.Party party = nodes.party("g");
-            server.eachPart(() -> waitFor(stuck));
+            server.eachPart(() -> WebServer.await(stuck));
             Transfer preloading = party.at("a")
                     .preload(server.uri("/model"), FetchOptions.defaults(), SendOptions.defaults())
                     .toCompletableFuture()
@@ -295,7 +328,7 @@ class FetchOnNodesTest {
                         .join();
                 await().until(() -> isNamed("b"));
             }
-            server.eachPart(() -> waitFor(stuck));
+            server.eachPart(() -> WebServer.await(stuck));
             try (Nodes nodes = nodes()) {
                 Nodes.Party party = nodes.party("g");
                 assertThat(read(nodes, "c", fetch(party, "c", server.uri("/layer")))
@@ -312,14 +345,6 @@ class FetchOnNodesTest {
     private boolean isNamed(String node) {
         return new ContentStore(directory.resolve("content-" + node), 0)
                 .items().stream().allMatch(ContentStore.Item::whole);
-    }
-
-    private static void waitFor(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Test

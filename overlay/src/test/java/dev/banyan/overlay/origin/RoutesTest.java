@@ -70,7 +70,17 @@ class RoutesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"private.test", "mixed.test", "unique.test", "carrier.test", "127.1", "[::ffff:10.0.0.7]"})
+    @ValueSource(
+            strings = {
+                "private.test",
+                "mixed.test",
+                "unique.test",
+                "carrier.test",
+                "127.1",
+                "[::ffff:10.0.0.7]",
+                "[64:ff9b::a00:7]",
+                "[64:ff9b:1::a00:7]"
+            })
     void aPublicServerRedirectsToAPrivateOneOnlyIfThatIsAllowed(String host) throws Exception {
         Routes strict = routes("", Map.of());
         Routes.Route from = strict.toRequested(url("public.test"));

@@ -6,6 +6,8 @@ public enum DownloadFailure {
     OUTAGE,
     /** The content has another digest than its key. */
     WRONG_CONTENT,
+    /** The content has another digest than its key, but its first part came from another download. */
+    WRONG_AFTER_RESUMING,
     /** The origin rejected the credentials that the download used, or served another version than it had announced. */
     REJECTED,
     /** The cache could not be written. */

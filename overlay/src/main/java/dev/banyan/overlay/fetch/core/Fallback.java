@@ -6,6 +6,8 @@ public enum Fallback {
     NONE,
     /** Request the content from the group again. */
     REJOIN,
+    /** Request it once more, and then fail: the failure may lie with another client's URL, or with every client's. */
+    RETRY_ONCE,
     /** Download from the origin with the client's own credentials, bypassing cache and group. */
     BYPASS
 }

@@ -256,11 +256,17 @@ public final class FetchCore {
         if (failure == DownloadFailure.WRONG_CONTENT) {
             rejections.add(
                     keyOf(header), Optional.ofNullable(entry.origin), new Rejection(reason, Fallback.NONE), nowNanos);
+        }
+        Fallback fallback = switch (failure) {
+            case WRONG_CONTENT, WRONG_AFTER_RESUMING -> Fallback.RETRY_ONCE;
+            // The download used one client's credentials and this node's disk; neither need fail the others.
+            case REJECTED, CACHE -> Fallback.BYPASS;
+            case OUTAGE -> Fallback.NONE;
+        };
+        if (fallback == Fallback.RETRY_ONCE) {
             tell((directory, now) -> directory.wrongContent(now, header.id()));
         }
-        // The download used one client's credentials and this node's disk; neither need fail the others.
-        boolean mayBypass = failure == DownloadFailure.REJECTED || failure == DownloadFailure.CACHE;
-        fail(keyOf(header), reason, mayBypass ? Fallback.BYPASS : Fallback.NONE);
+        fail(keyOf(header), reason, fallback);
         return effects.take();
     }
 
@@ -327,7 +333,9 @@ public final class FetchCore {
         if (entry.complete) {
             tell((directory, now) -> directory.unwant(now, key));
             forget(key);
-        } else if (end.isWrongContent() || (wasDownload && !end.mayReturn())) {
+        } else if (end.isWrongContent()) {
+            fail(key, end.reason(), Fallback.RETRY_ONCE);
+        } else if (wasDownload && !end.mayReturn()) {
             fail(key, end.reason(), Fallback.NONE);
         } else {
             awaitTransfer(entry, "the member that had it has stopped: " + end.reason(), nowNanos);

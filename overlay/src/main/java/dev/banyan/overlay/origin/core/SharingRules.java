@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Decides which responses may be shared between clients and members, under which cache key, and which may continue a partial download.
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 public record SharingRules(SignatureParameters signatures) {
     private static final String QUERY_HASH = "?#";
     private static final int QUERY_HASH_CHARS = 32;
+    private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(^|&)(pass(word|wd)?|pwd)=");
 
     /** What a successful response (200 or 206) proves about the content. */
     public Representation describe(OriginRequest request, ResponseHead response) {
@@ -48,11 +50,26 @@ public record SharingRules(SignatureParameters signatures) {
                             .or(() -> forbidden)
                             .orElse("the origin sends neither a strong ETag nor a reliable Last-Modified date"));
         }
-        String variant = variant(request, response, validator.get(), forbidden.isPresent());
+        TreeMap<String, String> selectors = selectors(request, response, validator.get(), forbidden.isPresent());
+        // Members could guess a password from its hash in the key.
+        boolean hasPassword = selectors.getOrDefault("authorization", "").regionMatches(true, 0, "Basic ", 0, 6)
+                || request.url()
+                        .query()
+                        .filter(PASSWORD_PARAMETER.asPredicate())
+                        .isPresent();
         return new Representation(
                 length,
-                Optional.of(new Representation.ByValidator(address(request.url()), validator.get(), variant)),
-                unknownLength.or(() -> forbidden));
+                Optional.of(new Representation.ByValidator(
+                        address(request.url()), validator.get(), hash(request, selectors))),
+                unknownLength
+                        .or(() -> forbidden)
+                        .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword)));
+    }
+
+    private static String hash(OriginRequest request, TreeMap<String, String> selectors) {
+        StringJoiner lines = new StringJoiner("\n").add(request.url().toString());
+        selectors.forEach((name, value) -> lines.add(name + ": " + value));
+        return selectors.isEmpty() ? "" : CacheKeys.hash(lines.toString());
     }
 
     private static Representation unidentified(OptionalLong length, String reason) {
@@ -74,8 +91,9 @@ public record SharingRules(SignatureParameters signatures) {
                 .toList();
     }
 
-    /** A hash of everything besides URL and validator that selects the bytes; empty if nothing does. */
-    private String variant(OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
+    /** Everything besides URL and validator that selects the bytes. */
+    private TreeMap<String, String> selectors(
+            OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
         TreeMap<String, String> selectors = new TreeMap<>();
         // A validator holds for one resource only, and a redirect leads to another.
         if (!address(response.url()).equals(address(request.url()))) {
@@ -90,6 +108,9 @@ public record SharingRules(SignatureParameters signatures) {
         if (isPrivate) {
             selectors.put(":private", "");
         }
+        if (allHeadersSelect && isSigned(request.url())) {
+            selectors.put(":query", request.url().query().orElseThrow());
+        }
         List<String> varies = response.elements("Vary");
         response.sent().forEach((name, value) -> {
             String field = name.toLowerCase(Locale.ROOT);
@@ -97,15 +118,16 @@ public record SharingRules(SignatureParameters signatures) {
                 selectors.put(field, value);
             }
         });
-        StringJoiner lines = new StringJoiner("\n");
-        selectors.forEach((name, value) -> lines.add(name + ": " + value));
-        return selectors.isEmpty() ? "" : CacheKeys.hash(lines.toString());
+        return selectors;
     }
 
     /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */
     public String address(HttpUrl url) {
         String query = url.query().map(signatures::strip).orElse("");
-        return url + (query.isEmpty() ? "" : QUERY_HASH + CacheKeys.hash(query).substring(0, QUERY_HASH_CHARS));
+        return url
+                + (query.isEmpty()
+                        ? ""
+                        : QUERY_HASH + CacheKeys.hash(url + "?" + query).substring(0, QUERY_HASH_CHARS));
     }
 
     /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */

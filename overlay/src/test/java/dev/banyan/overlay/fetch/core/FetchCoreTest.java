@@ -69,7 +69,7 @@ class FetchCoreTest {
         TransferHeader second = receiving();
         DirectoryEffect.End coded =
                 new DirectoryEffect.End(second.id(), "any text", false, Optional.of(EndCause.WRONG_CONTENT));
-        assertThat(fallback(core.ended(0, second, coded))).contains(Fallback.NONE);
+        assertThat(fallback(core.ended(0, second, coded))).contains(Fallback.RETRY_ONCE);
     }
 
     @Test
@@ -82,7 +82,7 @@ class FetchCoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"REJECTED, BYPASS", "CACHE, BYPASS", "OUTAGE, NONE", "WRONG_CONTENT, NONE"})
+    @CsvSource({"REJECTED, BYPASS", "CACHE, BYPASS", "OUTAGE, NONE", "WRONG_CONTENT, RETRY_ONCE"})
     void clientsGoToTheOriginThemselvesIfThatMayHelp(DownloadFailure failure, Fallback expected) {
         List<FetchEffect> effects = core.downloadFailed(0, downloading(), failure, "reason");
         assertThat(fallback(effects)).contains(expected);

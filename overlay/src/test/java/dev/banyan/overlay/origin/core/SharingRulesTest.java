@@ -134,6 +134,17 @@ class SharingRulesTest {
     @Test
     void aDateDoesNotProveThatTwoUsersGetTheSameContent() {
         assertThat(keyFor("one", MODIFIED, LATER)).isNotEqualTo(keyFor("two", MODIFIED, LATER));
+        assertThat(key(URL + "?sig=one", MODIFIED, LATER)).isNotEqualTo(key(URL + "?sig=two", MODIFIED, LATER));
+    }
+
+    @Test
+    void noKeyHoldsTheHashOfAPassword() {
+        Map<String, String> login = Map.of("Authorization", "Basic bWU6cHc=");
+        assertThat(describe(URL, URL, login, TAG).cacheKey()).isEqualTo(key(URL, TAG));
+        assertThat(describe(URL, URL, login, TAG, "Vary: Authorization").cacheKey())
+                .isEmpty();
+        assertThat(describe(URL, URL, login, MODIFIED, LATER).cacheKey()).isEmpty();
+        assertThat(key(URL + "?user=me&password=pw", TAG)).isEmpty();
     }
 
     @Test
