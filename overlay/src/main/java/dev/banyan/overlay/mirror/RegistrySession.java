@@ -70,7 +70,7 @@ final class RegistrySession {
             // The target of a redirect must not choose where the password goes.
             throw new OverlayException(Challenge.foreign(answer.uri()) + "; use the image's name there");
         }
-        Optional<String> authorization = answer(uri, Challenge.parse(answer.headers("WWW-Authenticate")));
+        Optional<String> authorization = authorization(answer);
         headers.put(AUTHORIZATION, authorization.orElseThrow(this::denied));
         OriginAnswer second = askPatiently(uri, method);
         if (second.status() == Status.UNAUTHORIZED) {
@@ -130,7 +130,8 @@ final class RegistrySession {
         return password;
     }
 
-    private Optional<String> answer(URI uri, List<Challenge> challenges) throws OriginException {
+    private Optional<String> authorization(OriginAnswer refusal) throws OriginException {
+        List<Challenge> challenges = Challenge.parse(refusal.headers("WWW-Authenticate"));
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
@@ -139,9 +140,9 @@ final class RegistrySession {
                 boolean isTrusted = Origin.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
                 Optional<String> login = isTrusted ? password() : Optional.empty();
-                Optional<String> token = token(uri, server, login);
+                Optional<String> token = token(refusal, server, login);
                 // An outdated login must not block a public image.
-                return token.isEmpty() && login.isPresent() ? token(uri, server, Optional.empty()) : token;
+                return token.isEmpty() && login.isPresent() ? token(refusal, server, Optional.empty()) : token;
             }
         }
         return challenges.stream().anyMatch(challenge -> challenge.scheme().equals("basic"))
@@ -164,11 +165,11 @@ final class RegistrySession {
     }
 
     /** @return empty if the server refuses these credentials */
-    private Optional<String> token(URI challenger, URI uri, Optional<String> login) throws OriginException {
+    private Optional<String> token(OriginAnswer refusal, URI uri, Optional<String> login) throws OriginException {
         FetchOptions options = FetchOptions.defaults()
                 .withHeaders(login.map(value -> Map.of(AUTHORIZATION, value)).orElse(Map.of()));
         String name = "the token server of " + registry.name();
-        try (OriginAnswer answer = origin.askNamedBy(challenger, uri, options)) {
+        try (OriginAnswer answer = origin.askNamedBy(refusal, uri, options)) {
             if (Status.isOutage(answer.status())) {
                 throw new OverlayException(name + " returned status " + answer.status() + "; try again later");
             }
