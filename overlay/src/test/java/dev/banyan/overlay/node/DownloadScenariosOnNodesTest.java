@@ -106,6 +106,11 @@ class DownloadScenariosOnNodesTest {
         }
 
         @Override
+        public boolean hasCachePerClient() {
+            return true;
+        }
+
+        @Override
         public List<Path> cached(String name) {
             return NAMES.stream()
                     .flatMap(node -> new ContentStore(cache(node), 0).items().stream())

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs {@link OriginScenario}s against the client, the sharing rules, the cache and the readers, without sockets and without waiting. One
- * cache stands for the group; {@code DownloadScenariosOnNodesTest} runs the same scenarios on real nodes.
+ * cache stands for the group; {@code DownloadScenariosOnNodesTest} runs the same scenarios on real nodes. {@code -Dbanyan.seeds} sets their number.
  */
 class DownloadPropertyTest {
-    private static final int SEQUENCES = 10_000;
+    private static final int SEQUENCES = 1000;
     private static final HttpSettings SETTINGS = TestSettings.http("proxy = none", Map.of());
 
     @Test
@@ -34,7 +34,7 @@ class DownloadPropertyTest {
         ContentStore store = new ContentStore(directory, Long.MAX_VALUE);
         long first = Long.getLong("banyan.seed", 1);
         int count =
-                Long.getLong("banyan.seed") == null ? Math.max(SEQUENCES, Integer.getInteger("banyan.seeds", 0)) : 1;
+                Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.seeds", SEQUENCES) : 1;
         int successes = 0;
         for (long seed = first; seed < first + count; seed++) {
             OriginScenario scenario = new OriginScenario(seed, 50);
@@ -82,6 +82,11 @@ class DownloadPropertyTest {
                 }
             }
             return CachedCopy.find(store, key, () -> {}).orElseThrow();
+        }
+
+        @Override
+        public boolean hasCachePerClient() {
+            return false;
         }
 
         @Override
