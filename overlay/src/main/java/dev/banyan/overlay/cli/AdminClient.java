@@ -6,6 +6,7 @@ import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.admin.AnswersReport;
 import dev.banyan.overlay.admin.ConsoleCode;
+import dev.banyan.overlay.admin.FetchHeaders;
 import dev.banyan.overlay.admin.JournalEntry;
 import dev.banyan.overlay.admin.MemberLine;
 import dev.banyan.overlay.admin.NodeStatus;
@@ -18,7 +19,6 @@ import dev.banyan.overlay.admin.TreeReport;
 import dev.banyan.overlay.admin.UploadReport;
 import dev.banyan.overlay.admin.ValueLine;
 import dev.banyan.overlay.admin.WhyReport;
-import dev.banyan.overlay.origin.NotSharedException;
 import dev.banyan.tree.config.BitRate;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -62,8 +62,6 @@ final class AdminClient {
 
     private static final int UNAUTHORIZED = 401;
     private static final int METHOD_NOT_ALLOWED = 405;
-    private static final int LENGTH_REQUIRED = 411;
-    private static final int BAD_GATEWAY = 502;
     private static final int UNAVAILABLE = 503;
 
     private final NodeAddress address;
@@ -230,39 +228,6 @@ final class AdminClient {
     }
 
     /**
-     * Has the node bring content from outside its group.
-     *
-     * @param position of the first byte that is wanted
-     * @throws IOException if the node broke off, and may go on when it is asked again; a {@link NotSharedException} if it never will
-     */
-    ContentSource.Opened fetch(URI uri, FetchOptions options, long position) throws IOException {
-        Map<String, Object> order = order(uri, options);
-        if (options.onlyFromGroup()) {
-            order.put("onlyFromGroup", true);
-        }
-        order.put("position", position);
-        PlainHttp.Stream answer = http.open(uri("/v1/fetch", null), token(), Json.line(order), Duration.ZERO);
-        if (answer.status() / 100 != 2) {
-            String body = new String(answer.body().readAllBytes(), StandardCharsets.UTF_8);
-            switch (answer.status()) {
-                case LENGTH_REQUIRED ->
-                    throw new NotSharedException(Json.read(body, Refusal.class).error());
-                case BAD_GATEWAY ->
-                    throw new IOException(Json.read(body, Refusal.class).error());
-                default -> throw refused(answer.status(), body);
-            }
-        }
-        String bytes = String.valueOf(answer.headers().apply("Banyan-Bytes"));
-        String from = answer.headers().apply("Banyan-From");
-        String version = answer.headers().apply("Banyan-Version");
-        return new ContentSource.Opened(
-                answer.body(),
-                Long.parseLong(bytes),
-                from == null ? "UNDECIDED" : from,
-                version == null ? "" : version);
-    }
-
-    /**
      * Has the node download content. The caller closes the body.
      *
      * @param position of the first byte that is wanted
@@ -275,7 +240,11 @@ final class AdminClient {
         }
         order.put("position", position);
         return http.open(
-                uri("/v1/fetch", null), token(), Json.line(order), Duration.ZERO, Map.of("Banyan-Request", requestId));
+                uri("/v1/fetch", null),
+                token(),
+                Json.line(order),
+                Duration.ZERO,
+                Map.of(FetchHeaders.REQUEST, requestId));
     }
 
     private static Map<String, Object> order(URI uri, FetchOptions options) {

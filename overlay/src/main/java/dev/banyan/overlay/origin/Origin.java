@@ -254,17 +254,6 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * As {@link #ask} with GET, for a URL that another server named, such as a token service. Its address is guarded like a redirect.
-     *
-     * @param server that named it
-     */
-    public OriginAnswer askNamedBy(URI server, URI uri, FetchOptions options) throws OriginException {
-        OriginRequest request = request(uri, options);
-        Routes.Route route = routes.toNamed(request.url(), routes.toRequested(HttpUrl.of(server)));
-        return new RedirectChain(transport, routes, request, logins, timeout).follow("GET", Map.of(), route);
-    }
-
-    /**
      * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is guarded like a redirect.
      *
      * @param naming may be closed

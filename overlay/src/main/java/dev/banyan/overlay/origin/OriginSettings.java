@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Settings of {@code banyan.origin}.
@@ -14,11 +13,6 @@ import java.util.Set;
  */
 public record OriginSettings(Optional<Path> directory, long bytesMax, HttpSettings http) {
     private static final String KEPT_IN_STATE = "content";
-
-    /** With the default HTTP settings. */
-    public OriginSettings(Optional<Path> directory, long bytesMax, Set<String> unused) {
-        this(directory, bytesMax, defaults().http());
-    }
 
     /**
      * Reads and checks the section. Proxy and CA settings default to the environment of this process.

@@ -33,8 +33,7 @@ class DownloadPropertyTest {
             throws IOException {
         ContentStore store = new ContentStore(directory, Long.MAX_VALUE);
         long first = Long.getLong("banyan.seed", 1);
-        int count =
-                Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.seeds", SEQUENCES) : 1;
+        int count = Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.seeds", SEQUENCES) : 1;
         int successes = 0;
         for (long seed = first; seed < first + count; seed++) {
             OriginScenario scenario = new OriginScenario(seed, 50);
