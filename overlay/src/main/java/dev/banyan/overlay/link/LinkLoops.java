@@ -30,7 +30,11 @@ public final class LinkLoops {
 
     @SuppressWarnings("deprecation") // in 4.2 only, where it is not called
     private static EventLoopGroup loopsOf41(int threads, ThreadFactory factory, boolean epoll) {
-        return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        // For a conditional expression, newer compilers record the common superclass, which Netty 4.1 lacks.
+        if (epoll) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     private static boolean isPresent(String type) {
