@@ -369,8 +369,8 @@ class LauncherTest {
     }
 
     @Test
-    void aNodeStartsProgramsWithoutTheHelperThatAJavaUpdateReplaces() throws Exception {
-        assertThat(checkout.run("node").out()).containsPattern("-Djdk.lang.Process.launchMechanism=V?FORK");
+    void aLastingCommandStartsProgramsWithoutTheHelperThatAJavaUpdateReplaces() throws Exception {
+        assertThat(checkout.run("answer").out()).containsPattern("-Djdk.lang.Process.launchMechanism=V?FORK");
     }
 
     @Test
