@@ -93,11 +93,12 @@ public interface Group {
     }
 
     /**
-     * Has the other members go back to a version of a directory that they keep, at once.
+     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are not in the result
+     * unless they download it. A member whose copy was modified switches to it and counts as failed.
      *
      * @param directory its name
-     * @param version its first digits, as {@link #releases} tells them; empty: the one that came before the present one at most members
-     * @return completes when the order is on its way; fails with an {@link OverlayException} if no member has such a version
+     * @param version its leading digits, as {@link #releases} reports them; empty to undo the latest release that a selected member runs
+     * @return completes when the rollback has begun; fails with an {@link OverlayException} if no member has such a version
      */
     default CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
         throw new UnsupportedOperationException("this group has no releases");

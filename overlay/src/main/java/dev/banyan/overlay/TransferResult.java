@@ -10,7 +10,7 @@ import java.util.List;
  * @param fileBytes size of the file
  * @param elapsed from the call of send to the last result
  * @param bytesSent payload bytes that the source wrote to its links, repairs included
- * @param members one result per member that was in the group while the transfer ran, the source not counted; by name
+ * @param members one result per member that was in the group while the transfer ran, the source not counted except in a rollback; by name
  */
 public record TransferResult(String id, long fileBytes, Duration elapsed, long bytesSent, List<MemberResult> members) {
     public TransferResult {

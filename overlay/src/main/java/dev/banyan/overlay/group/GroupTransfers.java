@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -265,29 +264,14 @@ final class GroupTransfers {
         return host.transfers().receive(core, directory.get(), content, news.arrival, ready, news);
     }
 
-    /** A node does not receive its own transfers, so it applies its own rollback here. */
     private void rollBackHere(OutgoingTransfer transfer) {
-        TransferHeader header = transfer.header();
-        Arrival arrival = new Arrival(host.hooks(), header);
-        Consumer<MemberState> tell = state -> group.later(() -> {
-            if (!transfer.isDone()) {
-                transfer.ownState(arrival.reported(state)).ifPresent(others -> resultsChanged(transfer, others));
-            }
-        });
-        Path directory = receiveDirectory.orElse(null);
-        if (directory == null) {
-            tell.accept(new MemberState.Failed(TransferFactory.NO_DIRECTORY));
-            return;
-        }
-        releases.supply()
-                .obtain(header, directory)
-                .thenCompose(ready -> host.transfers().<MemberState>onDisk(() -> {
-                    host.transfers().directories().reportingTo(arrival).rollBack(directory, header);
-                    return new MemberState.Verified();
-                }))
-                .exceptionally(failure -> new MemberState.Failed(String.valueOf(
-                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
-                .thenAccept(state -> arrival.stateChanged(state, tell));
+        releases.rollBackHere(
+                transfer.header(),
+                state -> group.later(() -> {
+                    if (!transfer.isDone()) {
+                        transfer.ownState(state).ifPresent(others -> resultsChanged(transfer, others));
+                    }
+                }));
     }
 
     /**
@@ -420,20 +404,6 @@ final class GroupTransfers {
         @Override
         public ContentSink sink() {
             return growth == null ? ContentSink.NONE : growth;
-        }
-
-        @Override
-        public void readable(ChunkFile file, long bytes) {
-            if (growth != null) {
-                growth.reached(file, bytes);
-            }
-        }
-
-        @Override
-        public void checked() {
-            if (growth != null) {
-                growth.whole();
-            }
         }
 
         private void pass(TransferDirectory.Call call) {

@@ -8,6 +8,8 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.release.HeldVersion;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.RollbackPlan;
@@ -25,10 +27,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -207,6 +211,29 @@ final class Releases {
         OutgoingTransfer transfer = life.get().sender().rollBack(directory, plan, selection, options);
         transfer.note(List.copyOf(notes));
         return transfer;
+    }
+
+    /**
+     * Applies a rollback of this node, which does not receive its own transfers. Does not block.
+     *
+     * @param result is told this node's state, and again when its hook has ended; must not block
+     */
+    void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
+        Path directory = receiveDirectory().orElse(null);
+        if (directory == null) {
+            result.accept(new MemberState.Failed(TransferFactory.NO_DIRECTORY));
+            return;
+        }
+        GroupHost host = life.get().host();
+        Arrival arrival = new Arrival(host.hooks(), rollback);
+        supply.obtain(rollback, directory)
+                .thenCompose(ready -> host.transfers().<MemberState>onDisk(() -> {
+                    host.transfers().directories().reportingTo(arrival).rollBack(directory, rollback);
+                    return new MemberState.Verified();
+                }))
+                .exceptionally(failure -> new MemberState.Failed(String.valueOf(
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.reported(next))));
     }
 
     private static void note(List<String> notes, String text, List<String> members) {

@@ -101,18 +101,8 @@ public record TransferFactory(
         }
 
         @Override
-        public void readable(ChunkFile file, long bytes) {
-            owner.readable(file, bytes);
-        }
-
-        @Override
         public ContentSink sink() {
             return owner.sink();
-        }
-
-        @Override
-        public void checked() {
-            owner.checked();
         }
 
         @Override

@@ -137,15 +137,19 @@ record Activations(
         return versions.take(id);
     }
 
-    /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because it is the best there is. */
-    void rollBack() throws IOException {
-        versions.requireName();
-        isRepeat(versions.history());
-        StoredVersion target = findTarget()
+    StoredVersion requireTarget() throws IOException {
+        return findTarget()
                 .orElseThrow(() -> new StoreException(
                         Kind.NAME_REFUSED,
                         "this member does not have version " + targetOf(header).shortText() + " of " + header.fileName()
                                 + "; send the directory again"));
+    }
+
+    /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because it is the best there is. */
+    void rollBack() throws IOException {
+        versions.requireName();
+        isRepeat(versions.history());
+        StoredVersion target = requireTarget();
         Optional<String> damage = Integrity.damage(target, opener);
         synchronized (versions.lock()) {
             History history = versions.history();

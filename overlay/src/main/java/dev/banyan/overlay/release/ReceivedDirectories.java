@@ -101,7 +101,10 @@ public final class ReceivedDirectories implements Directories {
             Versions versions = activations.versions();
             requireLength(versions.target());
             versions.requireName();
-            if (activations.isRepeat(versions.history()) && !release.isReturn() && isDamaged(versions)) {
+            boolean isRepeat = activations.isRepeat(versions.history());
+            if (release.isReturn()) {
+                activations.requireTarget();
+            } else if (isRepeat && isDamaged(versions)) {
                 throw activations.repeated();
             }
         } catch (IOException e) {

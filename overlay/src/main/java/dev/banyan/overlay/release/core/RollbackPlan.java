@@ -47,7 +47,7 @@ public record RollbackPlan(
                 : predecessor(name, survey, running.stream().map(survey::of).toList());
         return new RollbackPlan(
                 version,
-                offer(survey, version, !selection.isEmpty()),
+                offer(survey, version, !selection.isEmpty(), running.isEmpty()),
                 running.isEmpty()
                         ? List.of()
                         : those(selected, member -> survey.of(member).current().isEmpty()),
@@ -141,8 +141,12 @@ public record RollbackPlan(
                 .orElse(ReleaseStamp.NONE);
     }
 
-    /** A directory that was only ever sent to some members must not spread to the others. */
-    private static RollbackTarget offer(Survey survey, VersionId version, boolean isSelective) {
+    /**
+     * A directory that was only ever sent to some members must not spread to the others.
+     *
+     * @param isCatchUp whether no selected member has the directory, so that the user evidently wants them to get it
+     */
+    private static RollbackTarget offer(Survey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
         List<String> holders = those(
                 survey.members(),
                 member -> !survey.isOlder(member)
@@ -150,7 +154,7 @@ public record RollbackPlan(
         List<String> senders = survey.versions()
                 .map(other -> other.released().sender())
                 .distinct()
-                .filter(sender -> survey.of(sender).current().isEmpty())
+                .filter(sender -> !isCatchUp && survey.of(sender).current().isEmpty())
                 .toList();
         return new RollbackTarget(
                 version.content(), holders, isSelective || survey.versions().anyMatch(Version::forAll), senders);

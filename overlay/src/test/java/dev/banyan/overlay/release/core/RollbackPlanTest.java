@@ -115,6 +115,17 @@ class RollbackPlanTest {
     }
 
     @Test
+    void aMemberWithoutTheDirectoryGetsANamedVersionIfItIsSelectedAlone() throws Exception {
+        release(GOOD, List.of("a"));
+        members.put("build", History.EMPTY);
+
+        RollbackPlan plan = RollbackPlan.of("app", new Survey(members, older), List.of("build"), Optional.of("bb"));
+
+        assertThat(plan.offer().isOfferedTo("build", false)).isTrue();
+        assertThat(plan.count("build", FAILED)).contains(FAILED);
+    }
+
+    @Test
     void aVersionIsFoundByEitherIdUnlessTheDigitsAreAmbiguous() throws Exception {
         release(OLD, WEB);
         release(GOOD, WEB);
