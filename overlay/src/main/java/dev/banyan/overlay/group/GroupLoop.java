@@ -17,6 +17,7 @@ import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.TreeView;
 import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -502,7 +503,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
                         + " (banyan.live.leave-timeout)",
                 host.self(),
                 name,
-                host.settings().leaveTimeout());
+                Durations.text(host.settings().leaveTimeout()));
         later(live::failWaitingPublishers);
     }
 

@@ -72,7 +72,7 @@ class NodeSettingsTest {
                         .with("banyan.bulk.progress-interval", Duration.ofSeconds(6))
                         .with("banyan.bulk.returned-keep", Duration.ofSeconds(5)),
                 "banyan.bulk.returned-keep",
-                "progress-interval (PT6S), was PT5S");
+                "progress-interval (6 s), was 5 s");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.directory;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
@@ -48,7 +49,10 @@ public record DirectorySettings(
         Duration redialMin = bulk.positiveDuration("redial-min", Duration.ofMillis(20));
         Duration redialMax = bulk.positiveDuration("redial-max", Duration.ofSeconds(2));
         if (redialMax.compareTo(redialMin) < 0) {
-            throw bulk.bad("redial-max", "must not be below redial-min (" + redialMin + "), was " + redialMax);
+            throw bulk.bad(
+                    "redial-max",
+                    "must not be below redial-min (" + Durations.text(redialMin) + "), was "
+                            + Durations.text(redialMax));
         }
         Duration progressInterval = bulk.positiveDuration("progress-interval", Duration.ofSeconds(1));
         // Five reports. Longer: a returned member may be slower; shorter: a late report of a dead one delays the
@@ -56,7 +60,9 @@ public record DirectorySettings(
         Duration returnedKeep = bulk.positiveDuration("returned-keep", Duration.ofSeconds(5));
         if (returnedKeep.compareTo(progressInterval) <= 0) {
             throw bulk.bad(
-                    "returned-keep", "must be above progress-interval (" + progressInterval + "), was " + returnedKeep);
+                    "returned-keep",
+                    "must be above progress-interval (" + Durations.text(progressInterval) + "), was "
+                            + Durations.text(returnedKeep));
         }
         return new DirectorySettings(
                 bulk.intBetween(1, 10_000, "max-transfers"),
