@@ -39,7 +39,7 @@ final class ReleaseStamps {
     /** A transfer with this reading was announced. Does not block. */
     void observe(long millis) {
         synchronized (clock) {
-            clock.observe(millis);
+            clock.observe(millis, System.currentTimeMillis());
         }
     }
 

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.release.Activation.Change;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.History.Verdict;
+import dev.banyan.overlay.release.core.ReleaseClock;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
@@ -40,6 +41,12 @@ record Activations(
      * @throws StoreException if a later release or rollback has taken effect
      */
     boolean isRepeat(History history) throws StoreException {
+        if (!ReleaseClock.isPlausible(header.stamp().millis(), clock.millis())) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "the clock reading " + header.stamp().millis() + " of "
+                            + header.id().source() + " is impossible; check that node");
+        }
         Verdict verdict = history.judge(header.stamp());
         if (verdict == Verdict.SUPERSEDED) {
             throw new StoreException(

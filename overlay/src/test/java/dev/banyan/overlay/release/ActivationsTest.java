@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.store.ReceiveStore;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.ReleaseClock;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -136,6 +137,17 @@ class ActivationsTest {
         store.discard();
         assertThat(current()).hasContent("later");
         assertThat(versions.all()).hasSize(1);
+    }
+
+    @Test
+    void anImpossibleClockReadingBlocksNoLaterRelease() throws IOException {
+        ReleaseClock clock = new ReleaseClock();
+        clock.observe(Long.MAX_VALUE, 1000);
+
+        assertThatThrownBy(() -> release("poison", Long.MAX_VALUE)).hasMessageContaining("is impossible");
+        release("good", clock.next(1000));
+
+        assertThat(history().applied().millis()).isEqualTo(1000);
     }
 
     @Test

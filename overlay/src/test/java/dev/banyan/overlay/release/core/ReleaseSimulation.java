@@ -223,9 +223,9 @@ final class ReleaseSimulation {
         List<Node> asked = new ArrayList<>(asked(selection));
         asked.add(sender);
         for (Node node : asked) {
-            node.clock.observe(node.history.applied().millis());
+            node.clock.observe(node.history.applied().millis(), nowMillis);
             node.applied.forEach(command -> hear(node, command));
-            sender.clock.observe(node.clock.latestMillis());
+            sender.clock.observe(node.clock.latestMillis(), nowMillis);
             sender.heard.or(node.heard);
         }
         TransferHeader header = new TransferHeader(
@@ -267,8 +267,8 @@ final class ReleaseSimulation {
         }
     }
 
-    private static void announce(Delivery delivery) {
-        delivery.node().clock.observe(delivery.command().header().stamp().millis());
+    private void announce(Delivery delivery) {
+        delivery.node().clock.observe(delivery.command().header().stamp().millis(), nowMillis);
         hear(delivery.node(), delivery.command());
     }
 
