@@ -37,7 +37,10 @@ final class VersionSupply {
     /** For a holder to answer, and then for its transfer to be announced. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int ATTEMPTS_MAX = 4;
+    /** Between attempts. A member that has just joined may not know the holder yet, or the holder not know it. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final int ATTEMPTS_MAX = 10;
 
     /** Asks a holder to send a version of a directory to a member. */
     record Request(String member, String name, String manifest, String content) {
@@ -91,26 +94,29 @@ final class VersionSupply {
         holders.remove(self);
         Collections.rotate(holders, self.hashCode());
         Request request = new Request(self, rollback.fileName(), release.version(), target.content());
-        return obtain(rollback, directory, request, holders.subList(0, Math.min(holders.size(), ATTEMPTS_MAX)))
-                .exceptionally(failure -> {
-                    // The rollback runs into the same fault, and reports it.
-                    LOG.debug("cannot download the version of {}", rollback.id(), failure);
-                    return null;
-                });
+        return obtain(rollback, directory, request, holders, 0).exceptionally(failure -> {
+            // The rollback runs into the same fault, and reports it.
+            LOG.debug("cannot download the version of {}", rollback.id(), failure);
+            return null;
+        });
     }
 
     private CompletableFuture<Void> obtain(
-            TransferHeader rollback, Path directory, Request request, List<String> holders) {
-        if (holders.isEmpty()) {
+            TransferHeader rollback, Path directory, Request request, List<String> holders, int attempt) {
+        if (holders.isEmpty() || attempt == ATTEMPTS_MAX) {
             return CompletableFuture.completedFuture(null);
         }
         TransferFactory transfers = life.get().host().transfers();
         return transfers
                 .onDisk(() -> transfers.directories().needsSupply(directory, rollback, request.member()))
                 .thenCompose(isNeeded -> isNeeded
-                        ? download(request, holders.get(0))
-                                .thenCompose(ended ->
-                                        obtain(rollback, directory, request, holders.subList(1, holders.size())))
+                        ? new CompletableFuture<String>()
+                                .completeOnTimeout(
+                                        holders.get(attempt % holders.size()),
+                                        attempt == 0 ? 0 : RETRY_DELAY.toMillis(),
+                                        TimeUnit.MILLISECONDS)
+                                .thenCompose(holder -> download(request, holder))
+                                .thenCompose(ended -> obtain(rollback, directory, request, holders, attempt + 1))
                         : CompletableFuture.completedFuture(null));
     }
 
