@@ -1,6 +1,5 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Naming;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
@@ -22,17 +21,6 @@ public interface TransferListener {
 
     /** Figures of the transfer; at most every {@code snapshot-interval}, just before {@link #stateChanged} to what is final, and at the end. */
     void snapshot(TransferSnapshot snapshot);
-
-    /**
-     * More of fetched content can be read here. On any thread.
-     *
-     * @param file to read from, any thread; reads fail after {@link #ended}
-     * @param bytes from the begin on
-     */
-    default void readable(ChunkFile file, long bytes) {}
-
-    /** All of fetched content is here and right, though it may not be durable yet and have its name. On any thread. */
-    default void checked() {}
 
     /** Where downloaded content goes as it arrives. */
     default ContentSink sink() {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.cli;
 
 import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.origin.core.HttpUrl;
 import java.io.File;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +26,11 @@ public final class Failures {
                         " What begins with a dash is an option; for the file write " + ShellWord.of("./" + file) + ".")
                 .or(() -> suggestion(error).map(s -> " Did you mean " + s + "?"))
                 .orElse("");
-        console.error(sentence(String.valueOf(error.getMessage())) + hint + " See '" + command + " --help'.");
+        String message = String.valueOf(error.getMessage());
+        for (String argument : arguments) {
+            message = argument.contains("://") ? message.replace(argument, HttpUrl.redact(argument)) : message;
+        }
+        console.error(sentence(message) + hint + " See '" + command + " --help'.");
         return ExitCode.USAGE;
     }
 

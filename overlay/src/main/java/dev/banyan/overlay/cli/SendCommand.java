@@ -4,6 +4,7 @@ import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.admin.ReleasesReport;
 import dev.banyan.overlay.admin.SendReport;
+import dev.banyan.overlay.origin.core.HttpUrl;
 import dev.banyan.tree.config.BitRate;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -211,8 +212,12 @@ public final class SendCommand implements Runnable {
         Matcher url = URL.matcher(typed);
         if (url.matches() && !Files.exists(file)) {
             String last = url.group("last");
-            throw new CommandFailedException(typed + " is a URL, and only files are sent; have it fetched: "
-                    + piped("curl -fL " + ShellWord.of(typed), last == null ? "NAME" : last));
+            String shown = HttpUrl.redact(typed);
+            throw new CommandFailedException(shown + " is a URL, and only files are sent; use 'banyan get' or"
+                    + " 'banyan preload', or pipe it: "
+                    + piped(
+                            "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL"),
+                            last == null ? "NAME" : last));
         }
     }
 

@@ -102,10 +102,6 @@ final class Growth implements ContentSink, SharedCopy {
         }
     }
 
-    void reached(dev.banyan.overlay.bulk.store.ChunkFile unused, long count) {}
-
-    void whole() {}
-
     /** The content has its name in the cache. */
     synchronized void named() {
         named = true;

@@ -224,6 +224,7 @@ class GetCommandTest {
         for (Path config : List.of(config(), directory.resolve("none.conf"))) {
             assertThat(get(config, login + "/missing?sig=hidden", "-o", output)).isEqualTo(ExitCode.FAILED);
         }
+        assertThat(get(config(), url(), login + "/second?sig=hidden")).isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).doesNotContain("hidden");
         assertThat(new ContentStore(directory.resolve("a/content"), 0).items())
                 .isNotEmpty()

@@ -300,7 +300,8 @@ class SendCommandTest extends AdminCommandTest {
     void whoNamesAUrlIsToldHowToSendIt() {
         assertThat(run("send", "https://example.org/pub/f.iso?mirror=2")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
-                .contains("curl -fL 'https://example.org/pub/f.iso?mirror=2' | banyan send - --name f.iso --node ");
+                .contains("banyan preload", "curl -fL URL | banyan send - --name f.iso --node ")
+                .doesNotContain("mirror=2");
         assertThat(run("send", "http://example.org")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err()).contains("curl -fL http://example.org | banyan send - --name NAME ");
         assertThat(admin.requests()).isEmpty();
