@@ -135,6 +135,7 @@ class PackageDirectionTest {
                         "overlay.state.core",
                         "overlay.membership",
                         "overlay.origin..",
+                        "overlay.recipients",
                         "overlay.release..",
                         "overlay.topic",
                         "tree.."),
@@ -171,6 +172,7 @@ class PackageDirectionTest {
                 Part.of("overlay", "tree.config"),
                 Part.of("overlay.fetch.core", "overlay.bulk.directory", "overlay.bulk.transfer", "tree.protocol"),
                 Part.of("overlay.origin.core"),
+                Part.of("overlay.recipients", "overlay"),
                 Part.of(
                         "overlay.origin",
                         "overlay",
@@ -204,6 +206,7 @@ class PackageDirectionTest {
                         "overlay.mirror",
                         "overlay.node",
                         "overlay.origin..",
+                        "overlay.recipients",
                         "overlay.security",
                         "tree.config"),
                 // An application like any other, but for the table of cities and how figures and trees look.

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.cli;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.admin.MemberLine;
+import dev.banyan.overlay.recipients.Recipients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,6 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
@@ -20,6 +19,7 @@ import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.SentDirectory;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.tree.protocol.NodeId;

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.MemberValue;
-import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.tree.config.Section;
 import java.nio.charset.StandardCharsets;

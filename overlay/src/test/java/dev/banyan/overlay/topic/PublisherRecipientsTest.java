@@ -3,8 +3,8 @@ package dev.banyan.overlay.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.Recipients;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.recipients.Recipients;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

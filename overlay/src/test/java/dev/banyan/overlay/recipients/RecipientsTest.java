@@ -1,8 +1,12 @@
-package dev.banyan.overlay;
+package dev.banyan.overlay.recipients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.SendOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,5 +1,7 @@
-package dev.banyan.overlay;
+package dev.banyan.overlay.recipients;
 
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
