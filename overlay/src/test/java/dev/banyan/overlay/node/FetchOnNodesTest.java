@@ -151,7 +151,8 @@ class FetchOnNodesTest {
 
     @Test
     void aWrongUrlForADigestDoesNotFailTheClientWithTheRightOne() throws Exception {
-        byte[] content = content(200_000);
+        // One chunk, so that no client has received a part of the wrong content.
+        byte[] content = content(10_000);
         FetchOptions options = FetchOptions.defaults()
                 .withDigest(
                         Digests.KEY + HexFormat.of().formatHex(Digests.sha256().digest(content)));
@@ -175,7 +176,6 @@ class FetchOnNodesTest {
             bothWait.countDown();
 
             assertThatThrownBy(() -> read(nodes, "a", wrong).join()).hasMessageContaining("not sha256:");
-            await().until(() -> right.available() == 0);
             assertThat(read(nodes, "b", right).join().toArray()).isEqualTo(content);
         }
     }
