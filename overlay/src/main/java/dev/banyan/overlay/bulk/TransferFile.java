@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.store.Admission;
 import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Digests;
 import dev.banyan.overlay.bulk.store.Directories;
@@ -58,6 +59,7 @@ final class TransferFile {
     private final LeftOvers leftOvers;
     private final Directories directories;
     private final FileOpener opener;
+    private volatile Admission admission = Admission.ALWAYS;
     private @Nullable ReceiveStore copy;
     private @Nullable StoreException failure;
     private boolean closed;
@@ -110,6 +112,12 @@ final class TransferFile {
         return new TransferFile(header, allocator, null, true, directory, leftOvers, Directories.NONE, opener);
     }
 
+    /** Sets who decides whether the copy may take its name. Call before {@link #open}; any thread. */
+    TransferFile admittedBy(Admission decider) {
+        admission = decider;
+        return this;
+    }
+
     /** The end of the stream is known. Any thread. */
     void endsAt(TransferHeader exact) {
         header = exact;
@@ -154,6 +162,7 @@ final class TransferFile {
         if (copy == null) {
             try {
                 leftOvers.sweep(directory);
+                admission.require();
                 copy = leftOvers.areKept()
                                 || header.origin().isPresent()
                                 || header.release().isPresent()
@@ -352,7 +361,7 @@ final class TransferFile {
         if (header.isStream()) {
             store.endsAt(header.fileBytes());
         }
-        store.finish(header.traits(), naming);
+        store.finish(header.traits(), naming, admission);
     }
 
     /** What is there is wrong: nobody is to go on with it. */

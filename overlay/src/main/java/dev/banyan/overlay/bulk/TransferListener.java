@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.store.Admission;
 import dev.banyan.overlay.bulk.store.Naming;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
@@ -25,6 +26,11 @@ public interface TransferListener {
     /** Where downloaded content goes as it arrives. */
     default ContentSink sink() {
         return ContentSink.NONE;
+    }
+
+    /** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
+    default Admission admission() {
+        return Admission.ALWAYS;
     }
 
     /** What was received is about to get its name; as {@link Naming#about}. */

@@ -272,7 +272,8 @@ public final class TransferRunner {
                 wiring.directories(),
                 wiring.opener(),
                 wiring.allocator());
-        return new TransferRunner(wiring, core, file);
+        return new TransferRunner(
+                wiring, core, file.admittedBy(wiring.listener().admission()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.bulk.store.Admission;
 import dev.banyan.overlay.bulk.store.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -7,8 +8,10 @@ import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.release.Activation;
+import dev.banyan.overlay.release.ReceivedFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,7 @@ final class Arrival implements Activation.Listener {
     private final Hooks hooks;
     private final TransferHeader header;
 
+    private volatile ReceivedFiles.@Nullable Delivery delivery;
     private volatile Hooks.@Nullable Owed hook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
@@ -27,10 +31,39 @@ final class Arrival implements Activation.Listener {
         this.header = header;
     }
 
+    /** This is a single file that this member stores. Call before the transfer runs. */
+    void delivers(ReceivedFiles.Delivery file) {
+        delivery = file;
+    }
+
+    /** Decides whether the file may take its name. */
+    Admission admission() {
+        return Objects.requireNonNullElse(delivery, Admission.ALWAYS);
+    }
+
+    /** The transfer is no longer on offer here. */
+    void offerEnded() {
+        Optional.ofNullable(delivery).ifPresent(ReceivedFiles.Delivery::ended);
+    }
+
+    private Optional<ReceivedFiles.Delivery> repeatedFile() {
+        return Optional.ofNullable(delivery).filter(ReceivedFiles.Delivery::isRepeat);
+    }
+
+    /** Whether the state says that a file which was received earlier has been modified or removed since. */
+    boolean isLeftAlone(MemberState state) {
+        return state instanceof MemberState.Failed && repeatedFile().isPresent();
+    }
+
     /** A file is about to get its name. Directories are reported through {@link #activating}. Blocking. */
     void naming(Path target, Path what, boolean wasThere) throws StoreException {
-        if (header.release().isEmpty()) {
-            owe(target, what, "", wasThere);
+        if (header.release().isPresent() || repeatedFile().isPresent()) {
+            return;
+        }
+        owe(target, what, "", wasThere);
+        ReceivedFiles.Delivery file = delivery;
+        if (file != null && hook != null) {
+            file.hookIsDue();
         }
     }
 
@@ -49,13 +82,13 @@ final class Arrival implements Activation.Listener {
 
     /** Whether the name had this content before the transfer. */
     boolean isUnchanged() {
-        return unchanged;
+        return unchanged || repeatedFile().isPresent();
     }
 
     /** Whether the transfer took effect here earlier, so that a failure to store it again is no failure. */
     boolean isRepeat() {
         Activation about = activation;
-        return about != null && about.change() == Activation.Change.REPEAT;
+        return repeatedFile().isPresent() || (about != null && about.change() == Activation.Change.REPEAT);
     }
 
     /**
@@ -71,12 +104,27 @@ final class Arrival implements Activation.Listener {
                 hooks.forget(owed);
             }
             next.accept(state);
+        } else if (repeatedFile().isPresent()) {
+            reportAgain(repeatedFile().get(), next);
         } else if (owed != null) {
             next.accept(new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)));
-            hooks.run(owed, run -> next.accept(new MemberState.Verified(Optional.of(run))));
+            hooks.run(owed, run -> hookEnded(run, next));
         } else {
             next.accept(activation == null ? state : new MemberState.Verified(skippedHook()));
         }
+    }
+
+    private void reportAgain(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
+        Optional<HookRun> last = file.hook();
+        next.accept(new MemberState.Verified(last.map(run -> HookRun.UNDER_WAY)));
+        last.ifPresent(
+                known -> hooks.report(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
+    }
+
+    /** On the thread of the hooks, which writes their notes too. */
+    private void hookEnded(HookRun run, Consumer<MemberState> next) {
+        Optional.ofNullable(delivery).ifPresent(file -> file.hookEnded(run));
+        next.accept(new MemberState.Verified(Optional.of(run)));
     }
 
     /** A rollback that bypasses the hook leaves the application running the version that was to be withdrawn. */

@@ -110,8 +110,9 @@ final class FileSender {
             if (Files.isDirectory(file)) {
                 return sendDirectory(file, fileName, takers, options);
             }
+            long stamp = options.rehearsal() ? 0 : stamps.nextForFile();
             SourceFile source = SourceFile.open(file, FileOpener.SYSTEM);
-            return begin(fileName, source, source.traits(), Optional.empty(), takers, options);
+            return beginFile(fileName, source, source.traits(), stamp, takers, options);
         } catch (StoreException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
@@ -124,13 +125,8 @@ final class FileSender {
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
-        OutgoingTransfer transfer = begin(
-                name,
-                sent.content(),
-                FileTraits.UNKNOWN,
-                Optional.of(sent.release().sentAt(stamp)),
-                takers,
-                options);
+        OutgoingTransfer transfer =
+                beginDirectory(name, sent.content(), sent.release().sentAt(stamp), takers, options);
         transfer.note(sent.notes());
         return transfer;
     }
@@ -155,13 +151,8 @@ final class FileSender {
     /** Sends a stored version to a member that needs it for a rollback. */
     Transfer supply(String fileName, SentDirectory version, String member) {
         requireMember(fileName, version.content());
-        return begin(
-                fileName,
-                version.content(),
-                FileTraits.UNKNOWN,
-                Optional.of(version.release()),
-                new Takers(List.of(member)),
-                SendOptions.defaults());
+        return beginDirectory(
+                fileName, version.content(), version.release(), new Takers(List.of(member)), SendOptions.defaults());
     }
 
     /**
@@ -187,13 +178,15 @@ final class FileSender {
             throw new OverlayException("cannot send a stream: " + e.getMessage(), e);
         }
         Takers takers = takers(fileName, options);
+        // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
+        long stamp = stamps.nextForFile();
         TransferTracer.Caller caller = traces.caller();
         return spool.take(fileName, content, system, new Spool.Sender() {
                     @Override
                     public OutgoingTransfer begin(StreamedFile stream) {
                         requireMember(fileName, stream);
                         OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
-                                new GroupTransfers.Sending(null, stream, transfer(fileName, stream, takers)),
+                                new GroupTransfers.Sending(null, stream, transfer(fileName, stream, takers, stamp)),
                                 Optional.empty(),
                                 options));
                         begun.accept(transfer);
@@ -203,8 +196,8 @@ final class FileSender {
                     @Override
                     public OutgoingTransfer begin(SourceFile whole) {
                         requireMember(fileName, whole);
-                        OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
-                                fileName, whole, FileTraits.UNKNOWN, Optional.empty(), takers, options));
+                        OutgoingTransfer transfer = caller.call(
+                                () -> beginFile(fileName, whole, FileTraits.UNKNOWN, stamp, takers, options));
                         begun.accept(transfer);
                         return transfer;
                     }
@@ -219,7 +212,7 @@ final class FileSender {
         requireMember(fileName);
     }
 
-    private OutgoingTransfer transfer(String fileName, StreamedFile stream, Takers takers) {
+    private OutgoingTransfer transfer(String fileName, StreamedFile stream, Takers takers, long stamp) {
         long most = spool.bytesMax();
         TransferHeader header = new TransferHeader(
                 newId(),
@@ -232,7 +225,8 @@ final class FileSender {
                 Optional.of(takers),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(most));
+                Optional.of(most),
+                Optional.of(stamp));
         return new OutgoingTransfer(header, stream::sizeBytes, host.nanoClock(), group);
     }
 
@@ -242,14 +236,21 @@ final class FileSender {
         }
     }
 
-    private OutgoingTransfer begin(
-            String fileName,
-            SourceContent source,
-            FileTraits traits,
-            Optional<Release> release,
-            Takers takers,
-            SendOptions options) {
-        TransferHeader header = header(fileName, source, traits, release, takers, options.rehearsal());
+    private OutgoingTransfer beginFile(
+            String fileName, SourceContent source, FileTraits traits, long stamp, Takers takers, SendOptions options) {
+        TransferHeader header = header(fileName, source, traits, Optional.empty(), takers, options.rehearsal());
+        return begin(header.sentAt(stamp), source, options);
+    }
+
+    private OutgoingTransfer beginDirectory(
+            String fileName, SourceContent source, Release release, Takers takers, SendOptions options) {
+        return begin(
+                header(fileName, source, FileTraits.UNKNOWN, Optional.of(release), takers, options.rehearsal()),
+                source,
+                options);
+    }
+
+    private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), group);
         return begin(new GroupTransfers.Sending(source, transfer), content, options);

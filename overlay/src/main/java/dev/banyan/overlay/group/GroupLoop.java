@@ -134,7 +134,8 @@ final class GroupLoop implements GroupActions, StreamsOwner {
                 host.nanoClock(),
                 effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(view::happened),
                 this));
-        this.ports = new TreePorts(name, this, host.links(), new TreeFrames(name, settings.controlBytesMax()));
+        this.ports = new TreePorts(
+                name, this, host.links(), new TreeFrames(name, settings.controlBytesMax()), releases.stamps());
         SplittableRandom random = new SplittableRandom(host.self().digest() * 31L + name.hashCode());
         this.core = new GroupCore(
                 host.member(),

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.directory.InlineContent;
 import dev.banyan.overlay.bulk.directory.TransferDirectory;
 import dev.banyan.overlay.bulk.directory.TransferMessage;
 import dev.banyan.overlay.bulk.directory.TransferOutcome;
+import dev.banyan.overlay.bulk.store.Admission;
 import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.SourceContent;
 import dev.banyan.overlay.bulk.store.StoreException;
@@ -65,7 +66,7 @@ final class GroupTransfers {
     }
 
     /** @param number tells it from an earlier run of the same transfer, which may not have given everything back */
-    private record Run(long number, TransferRunner runner) {}
+    private record Run(long number, TransferRunner runner, Arrival arrival) {}
 
     private final String name;
     private final NodeId self;
@@ -213,7 +214,6 @@ final class GroupTransfers {
         } else {
             view.traces().takes(header, effect.trace());
         }
-        releases.stamps().observe(header.stamp().millis());
         Sending send = sending.get(header.id());
         long number = ++runs;
         News news = new News(header, number, fetches.growth(header));
@@ -231,7 +231,7 @@ final class GroupTransfers {
         } else {
             runner = receive(core, effect.content(), news);
         }
-        running.put(header.id(), new Run(number, runner));
+        running.put(header.id(), new Run(number, runner, news.arrival));
         if (!header.isRehearsal()) {
             view.started(header, send != null, directoryFor(header).filter(directory -> !isSupply(header)));
         }
@@ -256,6 +256,9 @@ final class GroupTransfers {
                 return host.transfers().relay(core, "this member is not waiting for that version", news);
             }
             news.over.thenRun(whenOver.get());
+        }
+        if (header.release().isEmpty()) {
+            news.arrival.delivers(host.transfers().files().announced(name, directory.get(), header));
         }
         CompletableFuture<Void> ready =
                 header.release().filter(Release::isReturn).isPresent()
@@ -324,6 +327,7 @@ final class GroupTransfers {
         if (run == null) {
             return;
         }
+        run.arrival().offerEnded();
         TransferHeader header = run.runner().header();
         boolean isFetched = header.origin().isPresent();
         if (isFetched) {
@@ -416,12 +420,20 @@ final class GroupTransfers {
         }
 
         @Override
+        public Admission admission() {
+            return arrival.admission();
+        }
+
+        @Override
         public void naming(Path target, Path what, boolean wasThere) throws StoreException {
             arrival.naming(target, what, wasThere);
         }
 
         @Override
         public void stateChanged(MemberState state) {
+            if (arrival.isLeftAlone(state)) {
+                group.later(() -> view.receivedEarlier(id));
+            }
             arrival.stateChanged(state, this::tellState);
             if (state instanceof MemberState.Failed && arrival.isRepeat()) {
                 // It counts as received, but cannot be served from here.
@@ -487,6 +499,7 @@ final class GroupTransfers {
 
         @Override
         public void ended() {
+            arrival.offerEnded();
             over.complete(null);
             group.later(() -> {
                 Run run = running.get(id);

@@ -182,6 +182,11 @@ final class GroupView {
         }
     }
 
+    /** The file was received earlier and is no longer as it came, so the application is not told of it again. */
+    synchronized void receivedEarlier(TransferId id) {
+        change(id, entry -> entry.isOver() ? entry : entry.completed());
+    }
+
     /** More is known of the receivers of a transfer of this node. */
     synchronized void results(TransferId id, TransferOutcome known) {
         pace.heard(id);

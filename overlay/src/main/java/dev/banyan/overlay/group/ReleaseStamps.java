@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Issues the clock readings that order releases and rollbacks. It first asks the recipients for the latest reading they know, so a command
+ * Issues the clock readings that order releases, rollbacks and single files. For a directory it first asks the recipients for the latest reading they know, so a command
  * comes after every earlier one even if this node has just started or its wall clock is behind. Any thread.
  */
 final class ReleaseStamps {
@@ -21,6 +21,7 @@ final class ReleaseStamps {
     private final Questions<String, Long> questions;
     private final ToLongFunction<String> applied;
     private final ReleaseClock clock = new ReleaseClock();
+    private volatile boolean knowsOffers;
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
     ReleaseStamps(QuestionDesk desk, ToLongFunction<String> applied) {
@@ -40,6 +41,22 @@ final class ReleaseStamps {
     void observe(long millis) {
         synchronized (clock) {
             clock.observe(millis, System.currentTimeMillis());
+        }
+    }
+
+    /** Whether a tree neighbour is connected and has announced what is on offer. */
+    void knowsOffers(boolean knows) {
+        knowsOffers = knows;
+    }
+
+    /**
+     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. Does not block.
+     *
+     * @return 0 while this node cannot know those, so that the send is not mistaken for an earlier one
+     */
+    long nextForFile() {
+        synchronized (clock) {
+            return knowsOffers ? clock.next(System.currentTimeMillis()) : 0;
         }
     }
 

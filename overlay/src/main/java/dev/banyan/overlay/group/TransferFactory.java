@@ -8,6 +8,7 @@ import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.directory.InlineContent;
+import dev.banyan.overlay.bulk.store.Admission;
 import dev.banyan.overlay.bulk.store.ChunkFile;
 import dev.banyan.overlay.bulk.store.Directories;
 import dev.banyan.overlay.bulk.store.DiskPool;
@@ -26,6 +27,7 @@ import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.Pacer;
 import dev.banyan.overlay.release.Activation;
 import dev.banyan.overlay.release.ReceivedDirectories;
+import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -52,6 +54,7 @@ import org.slf4j.LoggerFactory;
  * @param sourceLimit bound of what the node sends as a source, over all its transfers
  * @param leftOvers clears receive directories of unfinished copies that are too old
  * @param directories takes what is a directory
+ * @param files admits single files
  * @param running all that were made and have not ended; any thread
  */
 public record TransferFactory(
@@ -63,6 +66,7 @@ public record TransferFactory(
         Pacer sourceLimit,
         LeftOvers leftOvers,
         ReceivedDirectories directories,
+        ReceivedFiles files,
         Set<Running> running,
         LongSupplier nanoClock) {
     private static final Logger LOG = LoggerFactory.getLogger(TransferFactory.class);
@@ -103,6 +107,11 @@ public record TransferFactory(
         @Override
         public ContentSink sink() {
             return owner.sink();
+        }
+
+        @Override
+        public Admission admission() {
+            return owner.admission();
         }
 
         @Override

@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The tree links of one group at one node, under the numbers that its core gives them. On the group's event loop only. */
 final class TreePorts {
@@ -30,8 +32,12 @@ final class TreePorts {
     private final Map<Integer, TreePort> ports = new HashMap<>();
     private final WideFrames wide = new WideFrames();
     private final Map<NodeId, OfferedLink> offers = new HashMap<>();
+    private final ReleaseStamps stamps;
+    /** Links over which the neighbour has announced all that is on offer. */
+    private final Set<Integer> caughtUp = new HashSet<>();
 
-    TreePorts(String name, GroupLoop group, LinkService service, TreeFrames frames) {
+    TreePorts(String name, GroupLoop group, LinkService service, TreeFrames frames, ReleaseStamps stamps) {
+        this.stamps = stamps;
         this.name = name;
         this.group = group;
         this.service = service;
@@ -137,7 +143,7 @@ final class TreePorts {
     void close(int number, String reason) {
         TreePort port = ports.remove(number);
         if (port != null) {
-            live().linkClosed(number);
+            forget(number);
             port.close(reason);
         }
     }
@@ -151,9 +157,16 @@ final class TreePorts {
     /** As {@link #closeAll}, but neighbours see this life of the node die: they do not wait for it to come back. */
     void abortAll(String reason) {
         ports.values().forEach(TreePort::abort);
-        ports.keySet().forEach(live()::linkClosed);
+        ports.keySet().forEach(this::forget);
         ports.clear();
         refuseAll(reason);
+    }
+
+    private void forget(int number) {
+        live().linkClosed(number);
+        if (caughtUp.remove(number)) {
+            stamps.knowsOffers(!caughtUp.isEmpty());
+        }
     }
 
     private void refuseAll(String reason) {
@@ -169,7 +182,7 @@ final class TreePorts {
 
     void closed(int number, LinkEnd end) {
         if (ports.remove(number) != null) {
-            live().linkClosed(number);
+            forget(number);
             group.tell((core, now) -> core.linkClosed(now, number, end.cause(), end.processGone()));
         }
     }
@@ -188,10 +201,18 @@ final class TreePorts {
                 return true;
             } else if (type == TreeFrames.TRANSFER_MESSAGE) {
                 TransferMessage message = frames.transferMessage(bytes);
+                if (message instanceof TransferMessage.Announce announce) {
+                    stamps.observe(announce.header().stamp().millis());
+                }
                 group.tell((core, now) -> core.received(now, number, message));
                 return true;
             } else if (type == TreeFrames.STATE_MESSAGE) {
                 StateMessage message = frames.stateMessage(bytes);
+                // On a new link, a neighbour announces its transfers before it sends its first state message.
+                if (ports.containsKey(number)) {
+                    caughtUp.add(number);
+                    stamps.knowsOffers(true);
+                }
                 group.tell((core, now) -> core.received(now, number, message));
                 return true;
             }

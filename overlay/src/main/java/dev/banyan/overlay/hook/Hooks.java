@@ -197,6 +197,29 @@ public final class Hooks implements AutoCloseable {
         desk.execute(() -> arrive(new Job(owed.note, told)));
     }
 
+    /**
+     * Reports the run for a transfer that was finished earlier, without starting another one.
+     *
+     * @param last what is otherwise known of that run
+     * @param told as for {@link #run}
+     */
+    public void report(String target, String transfer, HookRun last, Consumer<HookRun> told) {
+        desk.execute(() -> {
+            Optional<HookNote> note = notes.find(target, transfer);
+            Turn turn = turns.get(target);
+            Job waiting = note.map(known -> new Job(known, told)).orElse(null);
+            if (waiting != null && turn != null && turn.now.isOfSameTransfer(waiting)) {
+                turn.now = new Job(turn.now.note(), told);
+            } else if (waiting != null && turn != null && turn.next != null && turn.next.isOfSameTransfer(waiting)) {
+                turn.next = waiting;
+            } else {
+                HookRun unfinished =
+                        HookRun.failed("the node stopped before the hook had ended; send the file again", List.of());
+                told.accept(note.flatMap(HookNote::result).orElse(last.over() ? last : unfinished));
+            }
+        });
+    }
+
     private void arrive(Job job) {
         String target = job.note().target();
         Turn turn = turns.get(target);

@@ -31,6 +31,7 @@ import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.origin.Origins;
 import dev.banyan.overlay.release.ReceivedDirectories;
+import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
@@ -156,6 +157,7 @@ final class OverlayNode implements Overlay {
                 sourceLimit,
                 new LeftOvers(settings.bulk().resumeKeep(), InstantSource.system()),
                 directories,
+                new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
                 ConcurrentHashMap.newKeySet(),
                 clock);
     }

@@ -53,7 +53,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         new TransferLimit(3, 7_000),
                         Optional.empty()),
                 new TransferMessage.Announce(
-                        new TransferHeader(ID, SOURCE, "motd", 3, FileTraits.UNKNOWN, 1 << 14, 1),
+                        new TransferHeader(ID, SOURCE, "motd", 3, FileTraits.UNKNOWN, 1 << 14, 1)
+                                .sentAt(1_700_000_000_000L),
                         false,
                         true,
                         TransferLimit.NONE,

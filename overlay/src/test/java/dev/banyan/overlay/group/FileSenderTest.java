@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.store.DiskPoolSettings;
 import dev.banyan.overlay.bulk.store.LeftOvers;
 import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
@@ -35,7 +36,7 @@ class FileSenderTest {
     void aFileThatIsSentWhileTheGroupEndsIsClosedAndFails() throws Exception {
         DiskPool disk = new DiskPool(new DiskPoolSettings(1, false, 1), "a");
         TransferFactory transfers = new TransferFactory(
-                null, disk, null, null, null, null, LeftOvers.NONE, null, Set.of(), System::nanoTime);
+                null, disk, null, null, null, null, LeftOvers.NONE, null, null, Set.of(), System::nanoTime);
         GroupHost host = new GroupHost(
                 new NodeId("a", 17, "127.0.0.1:1"),
                 "127.0.0.1:2",
@@ -61,7 +62,7 @@ class FileSenderTest {
                 () -> 1,
                 new MemberLabels(new Tables("g", 1000, (table, value) -> new CompletableFuture<>())),
                 new TransferTraces("a", "g"),
-                null,
+                new ReleaseStamps(new QuestionDesk(1000, null), name -> 0),
                 ended);
 
         Transfer transfer =

@@ -49,7 +49,7 @@ final class Lifecycle {
             return;
         }
         Optional<Share> later = transfers.all().stream()
-                .filter(share -> share.header.obsoletes(header))
+                .filter(share -> share.header.obsoletes(header) || isOvertaken(header, share.header))
                 .findFirst();
         if (later.isPresent()) {
             refuse(header.id(), supersededBy(later.get().header));
@@ -65,6 +65,14 @@ final class Lifecycle {
                     limitBitsPerSecond == 0 ? TransferLimit.NONE : TransferLimit.NONE.next(limitBitsPerSecond);
             begin(header, Optional.empty(), limit, content, Optional.empty(), nowNanos);
         }
+    }
+
+    /** Piped input gets its ID only with its first chunk, so it must not end a file that this node has sent in the meantime. */
+    private static boolean isOvertaken(TransferHeader file, TransferHeader other) {
+        return file.release().isEmpty()
+                && other.release().isEmpty()
+                && file.supersedes(other)
+                && other.stamp().isAfter(file.stamp());
     }
 
     /**
@@ -96,7 +104,7 @@ final class Lifecycle {
     }
 
     /**
-     * Ends the transfers that another one of the same name makes obsolete: a release or rollback of this node that all its recipients would
+     * Ends the transfers that another one of the same name makes obsolete: a file, release or rollback of this node that all its recipients would
      * reject, and an offer, which could reach late members after the newer file.
      */
     void withdrawFor(TransferHeader newer) {
@@ -118,7 +126,8 @@ final class Lifecycle {
     }
 
     private static String supersededBy(TransferHeader later) {
-        return "superseded by a later release or rollback (" + later.id() + ")";
+        return "superseded by a later " + (later.release().isPresent() ? "release or rollback" : "send") + " ("
+                + later.id() + ")";
     }
 
     /** A source that only seemed gone may still revive what the root withdraws. */

@@ -370,11 +370,18 @@ public final class ReceiveStore implements ChunkFile {
      * @throws StoreException the file did not get its name
      */
     public void finish(FileTraits traits, Naming naming) throws StoreException {
+        finish(traits, naming, Admission.ALWAYS);
+    }
+
+    /** As {@link #finish(FileTraits, Naming)}, if the file is admitted. */
+    public void finish(FileTraits traits, Naming naming, Admission admission) throws StoreException {
         try {
             if (standing.isPresent() && standing.get().isWhole()) {
-                naming.about(target, standing.get().path(), true);
-                standing.get().keep(traits);
-                syncDirectory();
+                admission.commit(true, () -> {
+                    naming.about(target, standing.get().path(), true);
+                    standing.get().keep(traits);
+                    syncDirectory();
+                });
                 removeTemporary();
                 return;
             }
@@ -386,12 +393,14 @@ public final class ReceiveStore implements ChunkFile {
             Traits.giveNew(temporary, traits, target);
             channel.force(true);
             received = SourceFile.received(target, channel, Files.readAttributes(temporary, BasicFileAttributes.class));
-            naming.about(target, temporary, false);
-            takeName();
-            if (state != null) {
-                state.remove();
-            }
-            syncDirectory();
+            admission.commit(false, () -> {
+                naming.about(target, temporary, false);
+                takeName();
+                if (state != null) {
+                    state.remove();
+                }
+                syncDirectory();
+            });
         } catch (IOException e) {
             throw explain.apply(StoreException.of("finish", target, e));
         }

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param release set if this is a directory
  * @param streamMost set if the file is a stream, which leaves while its source still gets it and tells its length at its end: the most bytes
  *     that it may have
+ * @param sentMillis the clock reading of a single file's {@link ReleaseStamp}; positive. Older nodes neither send nor relay it
  */
 public record TransferHeader(
         TransferId id,
@@ -41,7 +42,8 @@ public record TransferHeader(
         Optional<Takers> chosen,
         Optional<OriginFetch> origin,
         Optional<Release> release,
-        Optional<Long> streamMost) {
+        Optional<Long> streamMost,
+        Optional<Long> sentMillis) {
     /** Most chunk digests in one page. */
     public static final int CHUNKS_PER_PAGE_MAX = 64;
 
@@ -73,6 +75,7 @@ public record TransferHeader(
             requireFileName(fileName.startsWith(REHEARSAL_OF) ? fileName.substring(REHEARSAL_OF.length()) : "");
         }
         chosen = chosen.filter(takers -> !takers.areAll());
+        sentMillis = sentMillis.filter(millis -> millis > 0);
         if (fileBytes < 0 || fileBytes > FILE_BYTES_MAX) {
             throw new IllegalArgumentException("file size must be 0..2^53 bytes, was " + fileBytes);
         }
@@ -96,6 +99,34 @@ public record TransferHeader(
             throw new IllegalArgumentException("the table of a directory has "
                     + release.get().tableBytes() + " bytes, and all of it only " + fileBytes);
         }
+    }
+
+    /** A header without the clock reading of a file. */
+    public TransferHeader(
+            TransferId id,
+            NodeId source,
+            String fileName,
+            long fileBytes,
+            FileTraits traits,
+            int chunkBytes,
+            int stripes,
+            Optional<Takers> chosen,
+            Optional<OriginFetch> origin,
+            Optional<Release> release,
+            Optional<Long> streamMost) {
+        this(
+                id,
+                source,
+                fileName,
+                fileBytes,
+                traits,
+                chunkBytes,
+                stripes,
+                chosen,
+                origin,
+                release,
+                streamMost,
+                Optional.empty());
     }
 
     /** The header of what has a known length: a file or a directory. */
@@ -179,7 +210,18 @@ public record TransferHeader(
             throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes, its header says " + fileBytes);
         }
         return new TransferHeader(
-                id, source, fileName, bytes, traits, chunkBytes, stripes, chosen, origin, release, streamMost);
+                id,
+                source,
+                fileName,
+                bytes,
+                traits,
+                chunkBytes,
+                stripes,
+                chosen,
+                origin,
+                release,
+                streamMost,
+                sentMillis);
     }
 
     /** Number of chunks; 0 for an empty file. */
@@ -256,16 +298,44 @@ public record TransferHeader(
 
     private TransferHeader renamed(String name, Optional<Release> directory) {
         return new TransferHeader(
-                id, source, name, fileBytes, traits, chunkBytes, stripes, chosen, origin, directory, streamMost);
+                id,
+                source,
+                name,
+                fileBytes,
+                traits,
+                chunkBytes,
+                stripes,
+                chosen,
+                origin,
+                directory,
+                streamMost,
+                sentMillis);
     }
 
-    /** Whether both say the same of the transfer. Older relays drop the newer fields of a release. */
+    /** The same file with that clock reading; 0 for none. */
+    public TransferHeader sentAt(long millis) {
+        return new TransferHeader(
+                id,
+                source,
+                fileName,
+                fileBytes,
+                traits,
+                chunkBytes,
+                stripes,
+                chosen,
+                origin,
+                release,
+                streamMost,
+                Optional.of(millis));
+    }
+
+    /** Whether both say the same of the transfer. Older relays drop the clock reading and the newer fields of a release. */
     public boolean agreesWith(TransferHeader other) {
         return essentials().equals(other.essentials());
     }
 
     private TransferHeader essentials() {
-        return withRelease(release.map(Release::essentials));
+        return withRelease(release.map(Release::essentials)).sentAt(0);
     }
 
     /** The same header with another word on the directory. */
@@ -297,14 +367,16 @@ public record TransferHeader(
         return id.compareTo(other.id) > 0 && takers().overlap(other.takers());
     }
 
-    /** Orders this release or rollback; a file has no clock reading. */
+    /** Orders this file, release or rollback among those of its name. */
     public ReleaseStamp stamp() {
-        return new ReleaseStamp(release.map(Release::sentAt).orElse(0L), id.toString());
+        return new ReleaseStamp(
+                release.map(Release::sentAt).or(() -> sentMillis).orElse(0L), id.toString());
     }
 
-    /** Whether both are releases or rollbacks of one name, by any senders, and this is the later one and addresses all recipients of the other. */
+    /** Whether both are files, or both directories, of one name by any senders, and this is the later one and addresses all recipients of the other. */
     public boolean obsoletes(TransferHeader other) {
         return fileName.equals(other.fileName)
+                && release.isPresent() == other.release.isPresent()
                 && stamp().isAfter(other.stamp())
                 && (takers().areAll()
                         || !other.takers().areAll()

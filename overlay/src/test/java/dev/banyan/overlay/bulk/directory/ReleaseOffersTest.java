@@ -94,6 +94,54 @@ class ReleaseOffersTest extends OneDirectory {
         assertThat(ended()).contains(own.id());
     }
 
+    private static TransferHeader file(NodeId source, long number, long sentMillis, String... to) {
+        return new TransferHeader(
+                        new TransferId(source.name(), source.incarnation(), number),
+                        source,
+                        "app",
+                        10,
+                        FileTraits.UNKNOWN,
+                        TransferHeader.CHUNK_BYTES_MIN,
+                        1,
+                        Optional.of(new Takers(List.of(to))))
+                .sentAt(sentMillis);
+    }
+
+    @Test
+    void aSenderEndsItsFileOnlyForALaterFileThatCoversAllItsRecipients() {
+        TransferHeader own = file(SELF, 1, 5);
+        neighbours().send(own);
+
+        from(PARENT, announce(file(BUILD, 1, 4), false));
+        from(PARENT, announce(file(BUILD, 2, 0), false));
+        from(PARENT, announce(file(BUILD, 3, 6, "x"), false));
+        from(PARENT, announce(release(BUILD, "app", 7), false));
+        assertThat(ended()).doesNotContain(own.id());
+        from(PARENT, announce(file(BUILD, 8, 8), false));
+        assertThat(ended()).contains(own.id());
+    }
+
+    @Test
+    void slowInputDoesNotEndAFileThatItsNodeHasSentInTheMeantime() {
+        neighbours().send(file(SELF, 1, 6, "x"));
+
+        send(file(SELF, 2, 5));
+
+        assertThat(ended()).isEmpty();
+        assertThat(effects(DirectoryEffect.Refused.class))
+                .singleElement()
+                .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded by a later send"));
+    }
+
+    @Test
+    void aFileIsTheSameTransferAfterAnOlderRelayHasDroppedItsClockReading() {
+        neighbours().from(PARENT, announce(file(BUILD, 1, 6), false));
+
+        from(CHILD, announce(file(BUILD, 1, 0), false));
+
+        assertThat(effects(DirectoryEffect.Refused.class)).isEmpty();
+    }
+
     @Test
     void aReleaseThatWasOvertakenWhileItWasScannedIsRefused() {
         neighbours().from(PARENT, announce(release(BUILD, "app", 6), false));

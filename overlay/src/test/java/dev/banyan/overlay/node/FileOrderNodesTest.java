@@ -1,0 +1,139 @@
+package dev.banyan.overlay.node;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.overlay.HookResult;
+import dev.banyan.overlay.MemberResult;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes apply each transfer of a file once, and the later of two wins. The hook of "c" fails for a file named "removed". */
+class FileOrderNodesTest {
+    @TempDir
+    static Path directory;
+
+    private static Nodes nodes;
+
+    @BeforeAll
+    static void start() {
+        nodes = new Nodes(directory);
+        nodes.start("a", settings -> settings);
+        nodes.start("b", settings -> settings);
+        startC();
+    }
+
+    private static void startC() {
+        String script = "echo $BANYAN_NAME >> " + directory.resolve("runs") + "; [ $BANYAN_NAME != removed ]";
+        nodes.start(
+                "c",
+                settings -> settings.with(
+                                "banyan.state-directory",
+                                directory.resolve("state").toString())
+                        .with("banyan.bulk.receive-directory", in().toString())
+                        .with("banyan.security.insecure", true)
+                        .with("banyan.receive.hook", List.of("/bin/sh", "-c", script))
+                        .with("banyan.receive.hook-from", List.of("a")));
+    }
+
+    private static Path in() {
+        return directory.resolve("in");
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
+
+    private static Path text(String name, String content) throws IOException {
+        return Files.writeString(Files.createTempDirectory(directory, "source").resolve(name), content);
+    }
+
+    /** All have exchanged state with their neighbours, and so know what is on offer. */
+    private static Nodes.Party party(String group) throws IOException {
+        Nodes.Party party = nodes.party(group);
+        party.at("b").receiveInto(Files.createDirectory(directory.resolve(group)));
+        await().atMost(SOON)
+                .until(() -> party.at("a").members().size() == 3
+                        && party.at("b").members().size() == 3);
+        return party;
+    }
+
+    @Test
+    void aSlowSendFailsOnlyWhereALaterOneAddressesTheMember() throws Exception {
+        Nodes.Party party = party("some");
+        Path large = nodes.file("some.bin", 3_000_000);
+        Transfer earlier = party.at("a").send(large, SendOptions.defaults().withLimit(400_000));
+        await().atMost(SOON).until(() -> !party.at("b").transfers().isEmpty());
+
+        Nodes.results(party.at("b")
+                .send(text("some.bin", "later"), SendOptions.defaults().withReceivers(List.of("c"))));
+        earlier.limit(0);
+
+        Map<String, MemberResult> results = Nodes.results(earlier);
+        assertThat(results.get("c").detail()).contains("superseded");
+        assertThat(in().resolve("some.bin")).hasContent("later");
+        assertThat(directory.resolve("some/some.bin")).hasSameBinaryContentAs(large);
+    }
+
+    @Test
+    void slowInputIsSupersededByAFileThatIsSentBeforeItEnds() throws Exception {
+        Nodes.Party party = party("piped");
+        CompletableFuture<ByteString> input = new CompletableFuture<>();
+        CompletionStage<Transfer> earlier =
+                party.at("a").send("piped.txt", Source.completionStage(input), SendOptions.defaults());
+
+        Nodes.results(party.at("b").send(text("piped.txt", "later")));
+        input.complete(ByteString.fromString("earlier"));
+
+        assertThat(earlier.thenCompose(Transfer::completion))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("superseded");
+        assertThat(in().resolve("piped.txt")).hasContent("later");
+    }
+
+    @Test
+    void aRestartLeavesFinishedFilesAloneAndReportsTheirHooksAgain() throws Exception {
+        Nodes.Party party = party("restart");
+        List<String> names = List.of("changed", "removed", "intact");
+        for (String name : names) {
+            Nodes.results(party.at("a").send(text(name, "sent")));
+        }
+        Files.writeString(in().resolve("changed"), "edited");
+        Files.delete(in().resolve("removed"));
+
+        nodes.node("c").close();
+        startC();
+        party.add("c");
+
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(party.at("c").transfers())
+                        .allMatch(status -> status.state() == TransferStatus.State.COMPLETE)
+                        .extracting(
+                                status -> status.hook().map(HookResult::state).orElse(null))
+                        .containsExactlyInAnyOrder(
+                                HookResult.State.WORKED, HookResult.State.FAILED, HookResult.State.WORKED));
+        assertThat(in().resolve("changed")).hasContent("edited");
+        assertThat(in().resolve("removed")).doesNotExist();
+        assertThat(Files.readAllLines(directory.resolve("runs"))).containsOnlyOnceElementsOf(names);
+
+        Nodes.results(party.at("a").send(text("changed", "sent")));
+        assertThat(in().resolve("changed")).hasContent("sent");
+    }
+}
