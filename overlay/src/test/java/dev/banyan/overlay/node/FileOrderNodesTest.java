@@ -33,8 +33,8 @@ class FileOrderNodesTest {
     @BeforeAll
     static void start() {
         nodes = new Nodes(directory);
-        nodes.start("a", settings -> settings);
-        nodes.start("b", settings -> settings);
+        nodes.start("a", settings -> settings.with("banyan.labels.role", "sender"));
+        nodes.start("b", settings -> settings.with("banyan.labels.role", "sender"));
         startC();
     }
 
@@ -64,13 +64,17 @@ class FileOrderNodesTest {
         return Files.writeString(Files.createTempDirectory(directory, "source").resolve(name), content);
     }
 
-    /** All have exchanged state with their neighbours, and so know what is on offer. */
+    /** The senders have heard of each other's labels, and so know what is on offer. */
     private static Nodes.Party party(String group) throws IOException {
         Nodes.Party party = nodes.party(group);
         party.at("b").receiveInto(Files.createDirectory(directory.resolve(group)));
-        await().atMost(SOON)
-                .until(() -> party.at("a").members().size() == 3
-                        && party.at("b").members().size() == 3);
+        for (String sender : List.of("a", "b")) {
+            await().atMost(SOON)
+                    .until(() -> party.at(sender).members().stream()
+                                    .filter(member -> !member.labels().isEmpty())
+                                    .count()
+                            == 2);
+        }
         return party;
     }
 
