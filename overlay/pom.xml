@@ -302,6 +302,53 @@
   </build>
 
   <profiles>
+    <!-- Compares the public API with that of the release whose jars are in -Dbanyan.former. -->
+    <profile>
+      <id>released-api</id>
+      <activation>
+        <property>
+          <name>banyan.former</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <phase>verify</phase>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${banyan.former}/banyan-overlay-0.1.0.jar</path>
+                    </file>
+                  </oldVersion>
+                  <newVersion>
+                    <file>
+                      <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    </file>
+                  </newVersion>
+                  <parameter>
+                    <includes>
+                      <include>dev.banyan.overlay</include>
+                    </includes>
+                    <!-- The packages below it are internal. -->
+                    <includeExclusively>true</includeExclusively>
+                    <onlyModified>true</onlyModified>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Quick builds compile no tests. -->
     <profile>
       <id>shared-tests</id>
