@@ -20,6 +20,11 @@ class ReleasedTypesTest {
         List<String> shapes = Product.classes().stream()
                 .filter(type -> type.getPackageName().equals("dev.banyan.overlay"))
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                // Concrete classes have no cases, and some need optional libraries to load.
+                .filter(type -> type.isEnum()
+                        || type.isRecord()
+                        || type.isInterface()
+                        || type.getModifiers().contains(JavaModifier.ABSTRACT))
                 .map(JavaClass::reflect)
                 .flatMap(type -> parts(type).map(parts -> type.getName() + " " + parts.toList()).stream())
                 .sorted()

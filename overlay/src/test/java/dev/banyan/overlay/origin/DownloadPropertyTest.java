@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs {@link OriginScenario}s against the client, the sharing rules, the cache and the readers, without sockets and without waiting. One
- * cache stands for the group; {@code DownloadScenariosOnNodesTest} runs the same scenarios on real nodes. {@code -Dbanyan.seeds} sets their number.
+ * cache stands for the group; {@code DownloadScenariosOnNodesTest} runs the same scenarios on real nodes. {@code -Dbanyan.downloads} sets their number.
  */
 class DownloadPropertyTest {
     private static final int SEQUENCES = 1000;
@@ -33,7 +33,7 @@ class DownloadPropertyTest {
             throws IOException {
         ContentStore store = new ContentStore(directory, Long.MAX_VALUE);
         long first = Long.getLong("banyan.seed", 1);
-        int count = Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.seeds", SEQUENCES) : 1;
+        int count = Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.downloads", SEQUENCES) : 1;
         int successes = 0;
         for (long seed = first; seed < first + count; seed++) {
             OriginScenario scenario = new OriginScenario(seed, 50);
