@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a check of binary compatibility misses: a new component or case breaks patterns and exhaustive switches in applications. */
+/** A new record component or case is binary compatible, but breaks patterns and exhaustive switches in applications. */
 class ReleasedTypesTest {
     @Test
     void releasedRecordsEnumsAndSealedTypesKeepTheirComponentsAndCases() throws IOException {

@@ -353,7 +353,7 @@ final class AdminRoutes extends AllDirectives {
                 .orElseGet(() -> complete(Refusals.unknown()));
     }
 
-    /** What the token in the request permits; empty if it has no valid one. */
+    /** Returns the scope of the bearer token in the request; empty if it has no valid one. */
     private Optional<Scope> bearerScope(HttpRequest request) {
         return request.getHeader(Authorization.class)
                 .map(Authorization::credentials)
