@@ -1,11 +1,15 @@
 package dev.banyan.overlay.cli;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** How figures look to people; decimal units and points in every country. */
 public final class Format {
+    /** Most names that one note lists. */
+    static final int NAMES_MAX = 50;
+
     private static final int SECONDS_OF_A_MINUTE = 60;
     private static final int SECONDS_OF_AN_HOUR = 3_600;
     private static final int SECONDS_OF_A_DAY = 86_400;
@@ -73,6 +77,14 @@ public final class Format {
     /** How much of a whole is there, as in {@code 35 %}: only the whole is {@code 100 %}, and so is all of nothing. */
     public static String share(long part, long whole) {
         return (part >= whole ? 100 : part * 100 / whole) + " %";
+    }
+
+    /** Lists the first {@value #NAMES_MAX} names and counts the others, as in {@code a, b and 3 more}. */
+    static String names(List<String> names) {
+        int more = names.size() - NAMES_MAX;
+        return more <= 0
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, NAMES_MAX)) + " and " + more + " more";
     }
 
     /** As in {@code 1 child}, {@code 3 children}. */

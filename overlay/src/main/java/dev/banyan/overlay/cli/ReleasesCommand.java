@@ -28,8 +28,6 @@ public final class ReleasesCommand implements Runnable {
     /** Leading digits of a version ID that commands print. */
     static final int SHOWN_DIGITS = 12;
 
-    private static final int LISTED_MAX = 50;
-
     private final Console console;
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "Only versions of this directory.")
@@ -143,8 +141,6 @@ public final class ReleasesCommand implements Runnable {
     }
 
     private static String listed(List<String> members) {
-        int more = members.size() - LISTED_MAX;
-        return String.join(", ", members.subList(0, Math.min(members.size(), LISTED_MAX)))
-                + (more > 0 ? " and " + more + " more (see --json)" : "");
+        return Format.names(members) + (members.size() > Format.NAMES_MAX ? " (see --json)" : "");
     }
 }

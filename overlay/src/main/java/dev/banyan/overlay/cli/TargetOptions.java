@@ -18,9 +18,6 @@ import picocli.CommandLine.Spec;
 
 /** The options {@code --to} and {@code --where}, which choose the members that a command addresses. */
 final class TargetOptions {
-    /** Names that one note lists. */
-    private static final int LISTED_MAX = 50;
-
     @Option(
             names = "--to",
             paramLabel = "NAME",
@@ -120,7 +117,8 @@ final class TargetOptions {
                 throw new CommandFailedException("only " + self + " matches, and a node does not send to itself");
             }
         }
-        console.note("banyan: selected " + Format.count(chosen.size(), "member", "members") + ": " + names(chosen));
+        console.note(
+                "banyan: selected " + Format.count(chosen.size(), "member", "members") + ": " + Format.names(chosen));
         return chosen;
     }
 
@@ -146,15 +144,8 @@ final class TargetOptions {
                 .toList();
         if (!unknown.isEmpty() && selector.matches(Map.of())) {
             console.note(
-                    "banyan: skipped " + names(unknown)
+                    "banyan: skipped " + Format.names(unknown)
                             + ": labels unknown (the member is down, has just joined, or runs an older version without labels)");
         }
-    }
-
-    private static String names(List<String> names) {
-        int more = names.size() - LISTED_MAX;
-        return more <= 0
-                ? String.join(", ", names)
-                : String.join(", ", names.subList(0, LISTED_MAX)) + " and " + more + " more";
     }
 }

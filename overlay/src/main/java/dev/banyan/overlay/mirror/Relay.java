@@ -52,10 +52,6 @@ final class Relay {
 
     /** The announced length of the body, or {@link HttpExchange#UNKNOWN_LENGTH}. */
     static long length(OriginAnswer answer) {
-        return answer.header("Content-Length")
-                .filter(text -> text.matches("\\d{1,18}")
-                        && answer.header("Transfer-Encoding").isEmpty())
-                .map(Long::parseLong)
-                .orElse(HttpExchange.UNKNOWN_LENGTH);
+        return answer.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
     }
 }

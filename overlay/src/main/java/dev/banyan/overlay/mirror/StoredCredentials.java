@@ -4,13 +4,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.origin.Origin;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -118,10 +118,7 @@ public final class StoredCredentials {
     }
 
     private static Optional<String> basic(String user, String password) {
-        byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return password.isEmpty()
-                ? Optional.empty()
-                : Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+        return password.isEmpty() ? Optional.empty() : Optional.of(Origin.basicAuthorization(user + ":" + password));
     }
 
     /** Runs {@code docker-credential-NAME get}, which exits with an error if it has no login for the registry. */

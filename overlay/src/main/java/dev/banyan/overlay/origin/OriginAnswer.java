@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
@@ -46,6 +47,11 @@ public final class OriginAnswer implements AutoCloseable {
     /** All lines of a header. */
     public List<String> headers(String name) {
         return head.lines(name);
+    }
+
+    /** The length of the body in bytes; empty if the response does not state it. */
+    public OptionalLong contentLength() {
+        return head.contentLength();
     }
 
     /** How long the origin asks clients to wait. */
