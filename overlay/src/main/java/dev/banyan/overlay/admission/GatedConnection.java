@@ -18,7 +18,7 @@ final class GatedConnection extends AbstractActor {
     private final ActorRef socket;
     private final Tcp.Connected addresses;
     private final PortGate.Handshake handshake;
-    /** What was received before the stream asked for data. */
+    /** Bytes received before the stream requested data. */
     private ByteString held = ByteString.emptyByteString();
 
     private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate.Handshake handshake) {

@@ -87,8 +87,7 @@ public final class PublishCommand implements Runnable {
                     "cannot read " + path + " (--file): there is no such file, or it is not readable");
         }
         AdminClient client = node.client();
-        // Prints who matches now. The node gets the options as typed, so that it follows members that join or change
-        // labels.
+        // Prints the current matches. The node gets the options as typed, so that it follows later changes.
         targets.members(console, client);
         List<String> to = targets.to();
         long published = MessageSocket.send(

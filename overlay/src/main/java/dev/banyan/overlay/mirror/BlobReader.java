@@ -71,8 +71,7 @@ final class BlobReader implements Closeable {
      * @throws GroupException if the source fails
      */
     int readFirst(byte[] buffer) throws IOException {
-        // The group withholds only the end of a blob until it is verified, so a range without the end needs the whole
-        // blob.
+        // The group withholds only the end of an unverified blob, so a range without the end needs the whole blob.
         boolean needsWhole = isUnverified && range.to() < content.bytes();
         long needed = needsWhole ? content.bytes() : position - NEAR_BYTES;
         boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);

@@ -135,8 +135,7 @@ final class RegistrySession {
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
-                // As Docker does, but only if nobody on the network can have forged the challenge or can read the
-                // password.
+                // As Docker does, but only if nobody on the network can forge the challenge or read the password.
                 boolean isTrusted = Origin.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
                 Optional<String> login = isTrusted ? password() : Optional.empty();

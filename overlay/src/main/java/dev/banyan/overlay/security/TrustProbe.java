@@ -22,9 +22,8 @@ final class TrustProbe {
                         (SSLSocket) own.getSocketFactory().createSocket(connected, null, connected.getPort(), true)) {
             socket.startHandshake();
             trusted = true;
-            // In TLS 1.3 the server checks the client's certificate after the client has finished. Artery sends no
-            // data,
-            // so the read times out if the certificate is accepted.
+            // In TLS 1.3 the server checks the client's certificate after the client has finished.
+            // Artery sends no data, so the read times out if the certificate is accepted.
             return socket.getInputStream().read() < 0 ? Optional.of(REJECTED) : Optional.empty();
         } catch (SSLException e) {
             if (trusted) {
