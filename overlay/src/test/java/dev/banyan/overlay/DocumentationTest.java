@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What README.md and the pages beside it tell users to type, and where they lead. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Path EMBED = ROOT.resolve("overlay/docs/embed.md");
+    private static final Path EMBED = ROOT.resolve("overlay/docs/guides/embed.md");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("class (\\w+)");
     private static final String CLASS_PATH = System.getProperty("java.class.path");

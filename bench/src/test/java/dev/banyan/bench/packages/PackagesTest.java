@@ -40,7 +40,7 @@ class PackagesTest {
                 .containsKeys(
                         top + "/LICENSE",
                         top + "/README.md",
-                        top + "/overlay/docs/install.md",
+                        top + "/overlay/docs/guides/install.md",
                         top + "/conf/node-1.conf",
                         top + "/conf/node.conf.template",
                         top + "/lib/banyan-bench-" + VERSION + ".jar",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pekko gossips the members of a group in one message, and drops a message that is larger than a frame. */
 class MemberListFrameTest {
-    /** As overlay/docs/architecture.md says. */
+    /** As overlay/docs/internals/architecture.md says. */
     private static final int MEMBERS_MAX = 10_000;
 
     private static final int CONTROL_PORT = 7350;

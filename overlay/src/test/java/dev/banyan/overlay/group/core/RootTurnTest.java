@@ -8,7 +8,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** How long the root of a large group keeps the event loop, which also carries its streams and links. */
-@EnabledIfSystemProperty(named = "banyan.turns", matches = "[0-9]+", disabledReason = "measures; see docs/build.md")
+@EnabledIfSystemProperty(named = "banyan.turns", matches = "[0-9]+", disabledReason = "measures; see docs/internals/build.md")
 class RootTurnTest {
     private static final int MEMBERS = Integer.getInteger("banyan.turns", 0);
     private static final Duration LONGEST = Duration.ofMillis(5);
