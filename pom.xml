@@ -19,10 +19,14 @@
   <modules>
     <module>tree-builder</module>
     <module>overlay</module>
+    <module>overlay/sim</module>
+    <module>overlay/server</module>
     <module>bench</module>
+    <module>overlay/dist</module>
   </modules>
 
   <properties>
+    <banyan.root>${maven.multiModuleProjectDirectory}</banyan.root>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -42,6 +46,7 @@
     <!-- In the short life of most tests only the JVM's first compiler pays; for many seeds the profile "many-seeds" has both. -->
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
     <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
+    <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
     <!-- Tests that are left out; the profile "long" leaves out none. -->
     <banyan.excluded.tests>long</banyan.excluded.tests>
   </properties>
@@ -92,6 +97,39 @@
         <groupId>dev.banyan</groupId>
         <artifactId>banyan-overlay</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-sim</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-tree-builder</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-overlay</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
+        <artifactId>banyan-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <!-- Pekko's own dependencies disagree about these two; the newer one, which Pekko itself asks for, serves all. -->
       <dependency>
@@ -223,6 +261,16 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -235,7 +283,7 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>..</directory>
+        <directory>${banyan.root}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -343,6 +391,10 @@
           <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC ${banyan.jvm.args}</argLine>
           <excludedGroups>${banyan.excluded.tests}</excludedGroups>
           <forkCount>2</forkCount>
+          <!-- Outside the test resources, which other modules share, so that it does not hide the server's logback.xml. -->
+          <additionalClasspathElements>
+            <element>${banyan.test.logging}</element>
+          </additionalClasspathElements>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -437,7 +489,7 @@
                   <outputDirectory>${project.build.directory}/reports/apidocs/META-INF</outputDirectory>
                   <resources>
                     <resource>
-                      <directory>..</directory>
+                      <directory>${banyan.root}</directory>
                       <includes>
                         <include>LICENSE</include>
                       </includes>

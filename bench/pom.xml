@@ -7,118 +7,27 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>banyan-bench</artifactId>
-  <name>Banyan bench and CLI</name>
-  <description>Banyan's command line, benchmarks and simulator</description>
+  <name>Banyan bench</name>
+  <description>The demo, the simulation commands and the benchmarks</description>
 
   <properties>
     <!-- A program, not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <packages.directory>${project.basedir}/../target/packages</packages.directory>
-    <!-- For the Debian package. Whoever gives packages to others names themselves: -Dbanyan.maintainer="NAME <ADDRESS>". -->
-    <!-- Of the JDK, for the archive that brings its own Java: what nodes need, and jcmd to look into them. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported</runtime.modules>
-    <runtime.skip>true</runtime.skip>
-    <banyan.maintainer>Banyan maintainers &lt;maintainers@banyan.invalid&gt;</banyan.maintainer>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.banyan</groupId>
-      <artifactId>banyan-overlay</artifactId>
+      <artifactId>banyan-server</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.banyan</groupId>
-      <artifactId>banyan-tree-builder</artifactId>
-    </dependency>
-    <!-- The admin interface, optional in banyan-overlay. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http_2.13</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-otlp</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.opentelemetry</groupId>
-          <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>d3-hierarchy</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>me.tongfei</groupId>
-      <artifactId>progressbar</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <artifactId>banyan-sim</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- What packages and manifests hold. -->
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-      <version>${jackson.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -127,33 +36,37 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- More than elsewhere: processes wait for each other much of the time. -->
+          <!-- More JVMs than processors: these tests mostly wait for nodes and processes. -->
           <forkCount>4</forkCount>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>packages | ${banyan.excluded.tests}</excludedGroups>
-            </configuration>
-          </execution>
-          <!-- Once the packages are made. -->
-          <execution>
-            <id>packages</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <phase>integration-test</phase>
-            <configuration>
-              <groups>packages</groups>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- Quick builds compile no tests. -->
+    <profile>
+      <id>shared-tests</id>
+      <activation>
+        <property>
+          <name>!banyan.quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.banyan</groupId>
+          <artifactId>banyan-overlay</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.banyan</groupId>
+          <artifactId>banyan-server</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- The systems that bench fanout puts beside Banyan: nothing else needs their libraries. -->
     <profile>
       <id>peers</id>
@@ -201,321 +114,6 @@
                   <sources>
                     <source>src/peers/java</source>
                   </sources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- What operators install: target/packages. -->
-    <profile>
-      <id>packages</id>
-      <activation>
-        <property>
-          <name>!banyan.quick</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>package-files</id>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <phase>prepare-package</phase>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <arguments>
-                    <argument>-XX:TieredStopAtLevel=1</argument>
-                    <!-- The manual page is that of the Debian package. -->
-                    <argument>-Dbanyan.node=/etc/banyan/node.conf</argument>
-                    <argument>-classpath</argument>
-                    <classpath />
-                    <argument>dev.banyan.bench.cli.PackageFiles</argument>
-                    <argument>${project.build.directory}/package</argument>
-                    <argument>${project.build.outputTimestamp}</argument>
-                    <argument>${banyan.maintainer}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${packages.directory}</outputDirectory>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <finalName>banyan-${project.version}</finalName>
-                  <descriptors>
-                    <descriptor>src/assembly/archive.xml</descriptor>
-                  </descriptors>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.vafer</groupId>
-            <artifactId>jdeb</artifactId>
-            <executions>
-              <execution>
-                <id>debian</id>
-                <goals>
-                  <goal>jdeb</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <deb>${packages.directory}/banyan_[[version]]_all.deb</deb>
-                  <controlDir>${project.basedir}/src/deb/control</controlDir>
-                  <attach>false</attach>
-                  <verbose>false</verbose>
-                  <dataSet>
-                    <data>
-                      <type>archive</type>
-                      <src>${packages.directory}/banyan-${project.version}.tar.gz</src>
-                      <includes>**/lib/*.jar,**/build</includes>
-                      <mapper>
-                        <type>perm</type>
-                        <strip>1</strip>
-                        <prefix>/usr/share/banyan</prefix>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/../banyan</src>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/usr/share/banyan</prefix>
-                        <filemode>755</filemode>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/bin/banyan</linkName>
-                      <linkTarget>../share/banyan/banyan</linkTarget>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/share/banyan/conf</linkName>
-                      <linkTarget>/etc/banyan</linkTarget>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/share/banyan/classes</linkName>
-                      <linkTarget>/var/cache/banyan</linkTarget>
-                    </data>
-                    <data>
-                      <type>template</type>
-                      <paths>
-                        <path>/var/cache/banyan</path>
-                      </paths>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.basedir}/src/deb/node.conf</path>
-                        <path>${project.basedir}/../conf/lan.conf</path>
-                        <path>${project.basedir}/../conf/wan.conf</path>
-                      </paths>
-                      <dst>/etc/banyan</dst>
-                      <conffile>true</conffile>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.basedir}/../conf/node.conf.template</path>
-                        <path>${project.basedir}/../conf/alerts.yml</path>
-                        <path>${project.basedir}/../conf/dashboard.json</path>
-                      </paths>
-                      <dst>/usr/share/doc/banyan/examples</dst>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.basedir}/src/deb/copyright</path>
-                        <path>${project.build.directory}/package/changelog.gz</path>
-                      </paths>
-                      <dst>/usr/share/doc/banyan</dst>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.build.directory}/package/banyan.1.gz</path>
-                      </paths>
-                      <dst>/usr/share/man/man1</dst>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.build.directory}/package/banyan</path>
-                      </paths>
-                      <dst>/usr/share/bash-completion/completions</dst>
-                    </data>
-                    <data>
-                      <type>files</type>
-                      <paths>
-                        <path>${project.basedir}/src/deb/banyan.service</path>
-                      </paths>
-                      <dst>/usr/lib/systemd/system</dst>
-                    </data>
-                  </dataSet>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- jlink needs the jmods of the JDK; from Java 24 on, a JDK without them links from its own image. -->
-    <profile>
-      <id>link-from-jmods</id>
-      <activation>
-        <file>
-          <exists>${java.home}/jmods/java.base.jmod</exists>
-        </file>
-      </activation>
-      <properties>
-        <runtime.skip>false</runtime.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>link-from-image</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <runtime.skip>false</runtime.skip>
-      </properties>
-    </profile>
-    <!-- The archive with a Java of its own, where the JDK can make one. -->
-    <profile>
-      <id>runtime</id>
-      <activation>
-        <os>
-          <name>linux</name>
-        </os>
-        <property>
-          <name>!banyan.quick</name>
-        </property>
-        <file>
-          <exists>${java.home}/bin/jlink</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- jlink writes to no directory that exists. -->
-                <id>former-runtime</id>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <phase>prepare-package</phase>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}/runtime</directory>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>runtime</id>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <phase>prepare-package</phase>
-                <configuration>
-                  <skip>${runtime.skip}</skip>
-                  <executable>${java.home}/bin/jlink</executable>
-                  <arguments>
-                    <argument>--add-modules</argument>
-                    <argument>${runtime.modules}</argument>
-                    <argument>--vm=server</argument>
-                    <argument>--strip-java-debug-attributes</argument>
-                    <argument>--no-header-files</argument>
-                    <argument>--no-man-pages</argument>
-                    <argument>--generate-cds-archive</argument>
-                    <argument>--output</argument>
-                    <argument>${project.build.directory}/runtime</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archive-with-runtime</id>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <skipAssembly>${runtime.skip}</skipAssembly>
-                  <finalName>banyan-${project.version}-linux-${os.arch}</finalName>
-                  <descriptors>
-                    <descriptor>src/assembly/runtime.xml</descriptor>
-                  </descriptors>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>banyan.quick</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${banyan.quick}/lib</outputDirectory>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>runtime</id>
-                <goals>
-                  <goal>copy-dependencies</goal>
-                </goals>
-                <phase>package</phase>
-                <configuration>
-                  <includeScope>runtime</includeScope>
-                  <outputDirectory>${banyan.quick}/lib</outputDirectory>
                 </configuration>
               </execution>
             </executions>

@@ -13,6 +13,9 @@ public final class Patience implements BeforeAllCallback {
     /** The same for waits of another kind. */
     public static final Duration SOON = Duration.ofMinutes(3);
 
+    /** The same for a command that starts several processes in turn. */
+    public static final Duration RUN = Duration.ofMinutes(15);
+
     @Override
     public void beforeAll(ExtensionContext context) {
         Awaitility.setDefaultTimeout(SOON);

@@ -2,9 +2,9 @@ package dev.banyan.bench.cli;
 
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Watcher;
-import dev.banyan.overlay.cli.CommandFailedException;
-import dev.banyan.overlay.cli.Console;
-import dev.banyan.overlay.cli.Format;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Format;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.bench.plan.ForestFigures;
 import dev.banyan.bench.plan.ForestScenario;
 import dev.banyan.bench.simulate.SourceChoice;
-import dev.banyan.overlay.cli.Console;
+import dev.banyan.server.cli.Console;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.latency.LatencyMatrix;

@@ -1,8 +1,8 @@
 package dev.banyan.bench.cli;
 
 import dev.banyan.bench.live.Watcher;
-import dev.banyan.overlay.cli.Console;
-import dev.banyan.overlay.cli.Progress;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Progress;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.cli;
 
-import dev.banyan.overlay.cli.DurationConverter;
+import dev.banyan.server.cli.DurationConverter;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.demo;
 
-import dev.banyan.overlay.cli.Format;
+import dev.banyan.server.cli.Format;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.DoubleSupplier;

@@ -2,7 +2,7 @@ package dev.banyan.bench.live;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.management.OperatingSystemMXBean;
-import dev.banyan.overlay.cli.LogLevel;
+import dev.banyan.server.cli.LogLevel;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,7 +1,7 @@
 package dev.banyan.bench.simulate;
 
-import dev.banyan.overlay.sim.SimGroup;
-import dev.banyan.overlay.sim.SimNames;
+import dev.banyan.sim.SimGroup;
+import dev.banyan.sim.SimNames;
 import dev.banyan.tree.sim.Percentiles;
 import dev.banyan.tree.sim.SimPartition;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.simulate;
 
-import dev.banyan.overlay.sim.SimNames;
+import dev.banyan.sim.SimNames;
 import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;

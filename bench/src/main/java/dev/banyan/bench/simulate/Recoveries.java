@@ -1,8 +1,8 @@
 package dev.banyan.bench.simulate;
 
-import dev.banyan.overlay.sim.SimGroup;
-import dev.banyan.overlay.sim.SimNames;
-import dev.banyan.overlay.sim.SimNode;
+import dev.banyan.sim.SimGroup;
+import dev.banyan.sim.SimNames;
+import dev.banyan.sim.SimNode;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;

@@ -2,7 +2,8 @@ package dev.banyan.bench.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.cli.Console;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.RecordedConsole;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,12 @@
 package dev.banyan.bench.cli;
 
-import static dev.banyan.bench.Patience.SOON;
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.bench.demo.FakeWorld;
-import dev.banyan.overlay.cli.Console;
+import dev.banyan.server.Main;
+import dev.banyan.server.cli.Console;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.banyan.bench.live.fanout.FanoutOptions;
 import dev.banyan.bench.live.fanout.Pace;
 import dev.banyan.bench.live.fanout.WarmUps;
+import dev.banyan.server.cli.RecordedConsole;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;

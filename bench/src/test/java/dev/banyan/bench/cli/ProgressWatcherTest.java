@@ -3,6 +3,7 @@ package dev.banyan.bench.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.server.cli.RecordedConsole;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.overlay.cli.ExitCode;
+import dev.banyan.server.Main;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.RecordedConsole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

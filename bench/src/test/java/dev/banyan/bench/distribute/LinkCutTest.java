@@ -1,6 +1,6 @@
 package dev.banyan.bench.distribute;
 
-import static dev.banyan.bench.Patience.SOON;
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

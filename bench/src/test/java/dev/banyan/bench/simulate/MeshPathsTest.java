@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.bench.simulate.DataPaths.Copy;
-import dev.banyan.overlay.sim.SimNames;
+import dev.banyan.sim.SimNames;
 import dev.banyan.tree.latency.Topology;
 import dev.banyan.tree.narada.MeshView;
 import dev.banyan.tree.narada.MeshView.Route;

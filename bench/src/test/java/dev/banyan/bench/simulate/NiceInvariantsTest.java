@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.sim.SimNames;
+import dev.banyan.sim.SimNames;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.nice.Roster;

@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.bench.simulate.DataPaths.Copy;
-import dev.banyan.overlay.sim.SimNames;
+import dev.banyan.sim.SimNames;
 import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;

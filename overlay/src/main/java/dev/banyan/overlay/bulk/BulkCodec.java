@@ -1,6 +1,6 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.StripeSet;

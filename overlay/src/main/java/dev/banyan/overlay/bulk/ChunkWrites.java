@@ -1,6 +1,6 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.Alarm;
 import io.netty.buffer.ByteBuf;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 
 /** Receives downloaded content from its transfer, for the node's clients and its cache. Called on any thread. */
 public interface ContentSink {

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.DiskPool;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;

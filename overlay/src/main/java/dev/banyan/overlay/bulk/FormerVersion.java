@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.reuse.ChunkSearch;
-import dev.banyan.overlay.bulk.reuse.ChunkSums;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
-import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.delta.ChunkSearch;
+import dev.banyan.overlay.bulk.delta.ChunkSums;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.EarlierCopy;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.EarlierCopy;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

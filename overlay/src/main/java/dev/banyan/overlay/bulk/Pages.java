@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.reuse.ChunkSums;
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.Fingerprints;
+import dev.banyan.overlay.bulk.delta.ChunkSums;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.Fingerprints;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;

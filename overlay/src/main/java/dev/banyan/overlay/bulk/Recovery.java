@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.store.EarlierCopy;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
-import dev.banyan.overlay.bulk.store.StandingFile;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.disk.EarlierCopy;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.StandingFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;

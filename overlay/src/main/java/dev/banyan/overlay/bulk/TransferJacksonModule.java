@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk;
 
 import com.fasterxml.jackson.databind.jsontype.NamedType;
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.directory.ResultEntry;
-import dev.banyan.overlay.bulk.directory.TransferLimit;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.coordinator.ResultEntry;
+import dev.banyan.overlay.bulk.coordinator.TransferLimit;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileTraits;

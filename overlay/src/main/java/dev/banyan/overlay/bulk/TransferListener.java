@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.store.Admission;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Admission;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.link.LinkEnd;

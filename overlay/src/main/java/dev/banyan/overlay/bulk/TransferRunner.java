@@ -1,13 +1,13 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.DiskPool;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.LeftOvers;
-import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StreamedFile;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StreamedFile;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;

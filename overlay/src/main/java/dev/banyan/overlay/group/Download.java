@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.GrowingCopy;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
 import dev.banyan.overlay.origin.OriginContent;

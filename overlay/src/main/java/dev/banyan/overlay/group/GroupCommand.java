@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;

@@ -22,7 +22,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.live.IncomingStreams;

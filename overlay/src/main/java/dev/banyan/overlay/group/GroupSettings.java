@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.directory.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;

@@ -5,7 +5,7 @@ import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.TransferSnapshot;
-import dev.banyan.overlay.bulk.directory.TransferOutcome;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;

@@ -2,9 +2,9 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.origin.CachedCopy;
 import dev.banyan.overlay.origin.ContentStore;

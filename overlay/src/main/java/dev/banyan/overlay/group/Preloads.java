@@ -3,7 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;

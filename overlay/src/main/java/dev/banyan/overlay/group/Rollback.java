@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.directory.ResultEntry;
-import dev.banyan.overlay.bulk.directory.TransferOutcome;
+import dev.banyan.overlay.bulk.coordinator.ResultEntry;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.tree.protocol.NodeId;

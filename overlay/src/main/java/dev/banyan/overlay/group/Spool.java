@@ -2,8 +2,8 @@ package dev.banyan.overlay.group;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.store.SourceFile;
-import dev.banyan.overlay.bulk.store.StreamedFile;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.membership.ControlSystem;
 import java.io.IOException;

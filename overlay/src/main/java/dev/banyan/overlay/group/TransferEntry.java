@@ -4,7 +4,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.Outcome;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.bulk.TransferSnapshot;
-import dev.banyan.overlay.bulk.directory.TransferOutcome;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.nio.file.Path;

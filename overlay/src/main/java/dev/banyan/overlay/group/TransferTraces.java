@@ -4,7 +4,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.TransferTracer.Repairs;
 import dev.banyan.overlay.bulk.TransferSnapshot;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import java.time.Duration;

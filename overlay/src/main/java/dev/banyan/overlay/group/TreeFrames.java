@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.TransferJacksonModule;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.state.StateJacksonModule;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkKind;

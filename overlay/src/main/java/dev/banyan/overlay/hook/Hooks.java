@@ -1,7 +1,7 @@
 package dev.banyan.overlay.hook;
 
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.io.IOException;

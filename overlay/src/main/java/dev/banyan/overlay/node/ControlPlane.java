@@ -5,7 +5,6 @@ import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.admin.BuildVersion;
 import dev.banyan.overlay.admission.ControlGate;
 import dev.banyan.overlay.group.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
@@ -15,6 +14,7 @@ import dev.banyan.overlay.membership.MembershipView;
 import dev.banyan.overlay.membership.core.MembershipCore;
 import dev.banyan.overlay.membership.core.MembershipEffect;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.actor.UnknownMail;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.protocol.NodeId;
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * A node's ActorSystem, and its replacement by another one on the same port when the cluster has downed the node: groups are taken
  * out of the old one and put into the new one, while links and transfers, which are not in it, go on.
  */
-final class ControlPlane {
+public final class ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
     /** Some minutes: nobody else has a right to the port. */
@@ -101,7 +101,7 @@ final class ControlPlane {
     }
 
     /** Starts an ActorSystem, which is in no cluster yet. */
-    static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+    public static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
         return new ControlPlane(settings, tls, config);
     }
 
@@ -145,7 +145,7 @@ final class ControlPlane {
     }
 
     /** The ActorSystem that carries the node now; at times about to end. */
-    ControlSystem current() {
+    public ControlSystem current() {
         return current;
     }
 
@@ -175,7 +175,7 @@ final class ControlPlane {
     }
 
     /** {@code host:port} of the control channel; the same for the life of the node. */
-    String address() {
+    public String address() {
         Address address = Cluster.get(current.system()).selfMember().address();
         return address.getHost().get() + ":" + address.getPort().get();
     }
@@ -396,7 +396,7 @@ final class ControlPlane {
     }
 
     /** From now on the cluster's changes are meant; waits for a replacement that is under way. */
-    void beginStop() {
+    public void beginStop() {
         stopping = true;
         watch.tell(new Membership.Leaving());
         synchronized (this) {
@@ -425,7 +425,7 @@ final class ControlPlane {
     }
 
     /** Ends the ActorSystem without a farewell; waits for its end at most so long. */
-    void terminate(Duration atMost) {
+    public void terminate(Duration atMost) {
         watch.close();
         stop(current, atMost);
     }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.admin.NodeStatus;
-import dev.banyan.overlay.bulk.store.FreeSpace;
+import dev.banyan.overlay.bulk.disk.FreeSpace;
+import dev.banyan.overlay.status.NodeStatus;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

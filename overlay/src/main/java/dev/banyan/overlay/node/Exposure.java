@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the channels of a node that are not encrypted from being reached by other machines unless {@code banyan.security.insecure} says
  * that this is known.
  */
-final class Exposure {
+public final class Exposure {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
     /** Pekko's own settings for what {@code banyan.control} says; set there, they would go round the check. */
@@ -51,7 +51,7 @@ final class Exposure {
         boolean encrypted = settings.security().credentials().isPresent();
         check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL);
         check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
-        check(banyan.section("admin"), settings.admin().host(), insecure, ADMIN);
+        check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
             throw banyan.section("receive")
                     .bad("hook-from", NAMES + ", was " + settings.hook().from());
@@ -127,7 +127,7 @@ final class Exposure {
      * @param key the setting that holds the name
      * @param resolved what the name means on this machine
      */
-    static Optional<String> onlyThisMachine(String key, ListenSettings listen, InetAddress resolved) {
+    public static Optional<String> onlyThisMachine(String key, ListenSettings listen, InetAddress resolved) {
         String host = listen.host();
         boolean isAddress = NetUtil.createInetAddressFromIpAddressString(host) != null;
         boolean isMeant = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);

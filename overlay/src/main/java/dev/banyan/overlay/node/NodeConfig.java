@@ -130,7 +130,7 @@ public final class NodeConfig {
      *
      * @throws ConfigException for the first of them
      */
-    static void refuseUnknownKeys(Config config) {
+    public static void refuseUnknownKeys(Config config) {
         new KnownKeys(ConfigFactory.systemProperties().withFallback(allKeys()), ROOT, FREE_FORM)
                 .check(config.withOnlyPath(ROOT));
     }
@@ -254,7 +254,7 @@ public final class NodeConfig {
         return NodeDirectories.of(banyan(settings), read);
     }
 
-    static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
+    public static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
         return banyan.bad(
                 "state-directory",
                 "must be a directory for what this node keeps between its starts, was ''; set it to one of its own,"

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The directories that the settings of a node name: whether they can be used, and their creation. */
-final class NodeDirectories {
+public final class NodeDirectories {
     /** @param isPrivate whether only the node's user may look into it */
     private record Directory(Section section, String key, Path path, boolean isPrivate) {
         ConfigException unusable(String why) {
@@ -36,7 +36,7 @@ final class NodeDirectories {
     }
 
     /** Those that are set. */
-    static NodeDirectories of(Section banyan, NodeSettings settings) {
+    public static NodeDirectories of(Section banyan, NodeSettings settings) {
         Optional<Directory> state =
                 settings.stateDirectory().map(path -> new Directory(banyan, "state-directory", path, true));
         Optional<Directory> receive = settings.group()
@@ -80,7 +80,7 @@ final class NodeDirectories {
     }
 
     /** One for each directory that cannot be used. @param mayUse whether this user may do what it takes in a directory that exists */
-    List<ConfigException> faults(Predicate<Path> mayUse) {
+    public List<ConfigException> faults(Predicate<Path> mayUse) {
         List<ConfigException> faults = new ArrayList<>();
         for (Directory directory : directories) {
             Path existing = nearestExisting(directory.path());
@@ -95,7 +95,7 @@ final class NodeDirectories {
     }
 
     /** What exists of each, by its key. */
-    SortedMap<String, Path> places() {
+    public SortedMap<String, Path> places() {
         SortedMap<String, Path> places = new TreeMap<>();
         directories.forEach(
                 directory -> places.put(directory.section().full(directory.key()), nearestExisting(directory.path())));

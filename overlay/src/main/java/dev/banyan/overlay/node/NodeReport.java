@@ -6,8 +6,6 @@ import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.admin.NodeMetrics;
-import dev.banyan.overlay.admin.NodeStatus;
 import dev.banyan.overlay.group.GroupMember;
 import dev.banyan.overlay.group.TransferEnds;
 import dev.banyan.overlay.group.TransferPace;
@@ -17,6 +15,9 @@ import dev.banyan.overlay.origin.GivenBytes;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.Expiry;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.overlay.status.NodeMetrics;
+import dev.banyan.overlay.status.NodeStatus;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -32,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Tells how a node stands. Any thread. */
-final class NodeReport {
+public final class NodeReport {
     private static final double NANOS = 1e9;
 
     private final OverlayNode node;
@@ -74,7 +75,7 @@ final class NodeReport {
     }
 
     /** How the node stands, and its place in that group. */
-    CompletionStage<NodeStatus> status(GroupMember group) {
+    public CompletionStage<NodeStatus> status(GroupMember group) {
         CompletableFuture<ClusterView> cluster = node.cluster().toCompletableFuture();
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
@@ -118,7 +119,7 @@ final class NodeReport {
                 node.certificates().map(NodeReport::certificate).orElse(null));
     }
 
-    static NodeStatus.Certificate certificate(CertificateWatch watch) {
+    public static NodeStatus.Certificate certificate(CertificateWatch watch) {
         Expiry expiry = watch.expiry();
         Instant now = Instant.now();
         return new NodeStatus.Certificate(
@@ -211,9 +212,9 @@ final class NodeReport {
                 tree.root().orElse(null),
                 tree.parent().orElse(null),
                 tree.attached(),
-                NodeDesk.millis(tree.parentRtt()),
-                NodeDesk.millis(tree.delayToRoot()),
-                NodeDesk.orNull(tree.coordinateErrorP50()),
+                JsonNumbers.millis(tree.parentRtt()),
+                JsonNumbers.millis(tree.delayToRoot()),
+                JsonNumbers.orNull(tree.coordinateErrorP50()),
                 tree.fanOut(),
                 tree.children().stream().map(TreeSnapshot.Child::name).toList(),
                 tree.subtree().size());

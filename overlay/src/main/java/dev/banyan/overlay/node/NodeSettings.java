@@ -1,8 +1,7 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.admin.AdminSettings;
 import dev.banyan.overlay.bulk.BulkSettings;
-import dev.banyan.overlay.bulk.store.DiskPoolSettings;
+import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupSettings;
@@ -13,7 +12,6 @@ import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.link.PlacedNetwork;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.core.MembershipSettings;
-import dev.banyan.overlay.mirror.MirrorSettings;
 import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.tree.config.Names;
@@ -40,13 +38,12 @@ import java.util.Optional;
  * @param closeTimeout longest graceful leave of the cluster
  * @param localPause when nothing of the node ran for so long, it stood still
  */
-record NodeSettings(
+public record NodeSettings(
         String name,
         String cluster,
         String mainGroup,
         Optional<Path> stateDirectory,
         ListenSettings control,
-        AdminSettings admin,
         SecuritySettings security,
         List<String> seeds,
         boolean light,
@@ -61,7 +58,6 @@ record NodeSettings(
         TransferSettings transfer,
         DiskPoolSettings disk,
         OriginSettings origin,
-        MirrorSettings mirror,
         EmulatedNetwork emulation) {
 
     private static final List<String> LOG_LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
@@ -69,7 +65,7 @@ record NodeSettings(
     private static final Duration LOCAL_PAUSE_MAX = Duration.ofHours(1);
 
     /** Reads {@code banyan}. */
-    static NodeSettings from(Section banyan) {
+    public static NodeSettings from(Section banyan) {
         Section bulk = banyan.section("bulk");
         NodeSettings settings = new NodeSettings(
                 nodeName(banyan),
@@ -77,7 +73,6 @@ record NodeSettings(
                 name(banyan, "group"),
                 banyan.optionalPath("state-directory"),
                 ListenSettings.from(banyan.section("control")),
-                AdminSettings.from(banyan.section("admin")),
                 SecuritySettings.from(banyan.section("security")),
                 seeds(banyan),
                 banyan.flag("light"),
@@ -94,7 +89,6 @@ record NodeSettings(
                 TransferSettings.from(bulk),
                 DiskPoolSettings.from(bulk.section("disk")),
                 OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
-                MirrorSettings.from(banyan.section("mirror")),
                 PlacedNetwork.from(banyan.section("emulation")));
         Exposure.check(banyan, settings);
         if (settings.hook().isUsed() && settings.stateDirectory().isEmpty()) {

@@ -9,9 +9,9 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.HotBudget;
-import dev.banyan.overlay.bulk.store.DiskPool;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.LeftOvers;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.LeftOvers;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupLives;
@@ -62,7 +62,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A running node: owns the ActorSystem, the links, the disk threads and the groups, and starts and stops them in order. */
-final class OverlayNode implements Overlay {
+public final class OverlayNode implements Overlay {
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
 
     private static final PauseLog PAUSES = new PauseLog();
@@ -186,7 +186,7 @@ final class OverlayNode implements Overlay {
         return clock.pauses();
     }
 
-    static OverlayNode start(Config asked) {
+    public static OverlayNode start(Config asked) {
         NodeConfig.refuseUnknownKeys(asked);
         Config config = DirectMemory.fit(PekkoConfig.light(asked));
         Section banyan = Section.at(config, "banyan");
@@ -272,22 +272,22 @@ final class OverlayNode implements Overlay {
         return settings.link().listen().advertised(links.boundAddress().getPort());
     }
 
-    NodeSettings settings() {
+    public NodeSettings settings() {
         return settings;
     }
 
     /** See {@link ControlPlane#follow}. */
-    void followControl(Consumer<ActorSystem<?>> follower) {
+    public void followControl(Consumer<ActorSystem<?>> follower) {
         control.follow(follower);
     }
 
     /** What the node proves itself by, replaced while it runs; empty if nothing is encrypted. */
-    Optional<CertificateWatch> certificates() {
+    public Optional<CertificateWatch> certificates() {
         return certificates;
     }
 
     /** What the node needs to fetch from outside its groups. */
-    Origins origins() {
+    public Origins origins() {
         return origins;
     }
 
@@ -302,7 +302,7 @@ final class OverlayNode implements Overlay {
     }
 
     /** How the node stands. */
-    NodeReport report() {
+    public NodeReport report() {
         return report;
     }
 
@@ -342,7 +342,7 @@ final class OverlayNode implements Overlay {
     }
 
     /** Changes some of them, whoever changes others at the same time. */
-    synchronized NodeLimits changeLimits(UnaryOperator<NodeLimits> change) {
+    public synchronized NodeLimits changeLimits(UnaryOperator<NodeLimits> change) {
         NodeLimits changed = change.apply(limits);
         limits = changed;
         links.limit(changed.upBitsPerSecond(), changed.downBitsPerSecond());
@@ -396,7 +396,7 @@ final class OverlayNode implements Overlay {
     }
 
     /** Joins a group, and does not wait for a place in its tree. */
-    GroupMember member(String group) {
+    public GroupMember member(String group) {
         if (!GroupAddress.NAME.matcher(group).matches()) {
             throw new OverlayException("a group name must be 1 to 64 letters, digits, '_' or '-', the first a letter or"
                     + " digit; was '" + group + "'");

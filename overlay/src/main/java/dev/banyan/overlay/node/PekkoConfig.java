@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.admin.BuildVersion;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.VersionCheck;
+import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.WireVersions;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The configuration of a node's ActorSystem: what Banyan needs of Pekko over Pekko's defaults, isolated from the application's. */
-final class PekkoConfig {
+public final class PekkoConfig {
     /** Pekko's defaults, whatever the reference.conf of another library says; and the JVM belongs to the application. */
     private static final Config ISOLATION = ConfigFactory.parseString("""
             pekko {
@@ -31,7 +31,7 @@ final class PekkoConfig {
     private PekkoConfig() {}
 
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
-    static Config light(Config config) {
+    public static Config light(Config config) {
         return Section.at(config, "banyan").flag("light")
                 ? ConfigFactory.parseString("banyan { link.shared = on, bulk.disk.shared = on }")
                         .withFallback(config)

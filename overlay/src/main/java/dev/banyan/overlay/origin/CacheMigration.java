@@ -1,7 +1,7 @@
 package dev.banyan.overlay.origin;
 
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.origin.core.SharingRules;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.origin;
 
-import dev.banyan.overlay.bulk.store.FreeSpace;
+import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.origin.ContentStore.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;

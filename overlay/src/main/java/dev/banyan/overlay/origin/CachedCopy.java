@@ -1,8 +1,8 @@
 package dev.banyan.overlay.origin;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.core.Fallback;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

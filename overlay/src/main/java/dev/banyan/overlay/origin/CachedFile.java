@@ -1,10 +1,10 @@
 package dev.banyan.overlay.origin;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
-import dev.banyan.overlay.bulk.store.Positional;
-import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.origin;
 
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.Positional;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

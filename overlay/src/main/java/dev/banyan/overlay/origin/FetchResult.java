@@ -2,7 +2,7 @@ package dev.banyan.overlay.origin;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.origin.core.CacheKeys;
 import dev.banyan.overlay.origin.core.Representation;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.origin;
 
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.origin.core.Representation;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

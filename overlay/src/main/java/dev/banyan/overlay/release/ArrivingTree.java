@@ -1,12 +1,12 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.DirectoryCopy;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.PrivateFile;
-import dev.banyan.overlay.bulk.store.SparseFile;
-import dev.banyan.overlay.bulk.store.Trees;
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.SparseFile;
+import dev.banyan.overlay.bulk.disk.Trees;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.Digests;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Positional;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Positional;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class ContentId {
 
     private final MessageDigest digest = Digests.sha256();
 
-    /** @throws dev.banyan.overlay.bulk.store.StoreException if a file's size or time differs from the table */
+    /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the table */
     static String of(StoredVersion version, FileOpener opener) throws IOException {
         TreeContent content = version.open(opener);
         try {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.FileOpener;
+import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;

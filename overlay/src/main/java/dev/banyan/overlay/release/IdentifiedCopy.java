@@ -1,7 +1,7 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
-import dev.banyan.overlay.bulk.store.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

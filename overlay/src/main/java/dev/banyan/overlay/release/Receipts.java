@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.release.core.FileOrder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

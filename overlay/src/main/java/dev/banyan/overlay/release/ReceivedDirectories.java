@@ -1,13 +1,13 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.ChunkFile;
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.DirectoryCopy;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
-import dev.banyan.overlay.bulk.store.StoredName;
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.release.core.History;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.Admission;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.Admission;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.release.core.FileOrder;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 

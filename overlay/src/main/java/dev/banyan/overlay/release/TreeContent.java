@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Positional;
-import dev.banyan.overlay.bulk.store.SourceContent;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

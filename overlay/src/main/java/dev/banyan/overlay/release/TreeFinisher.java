@@ -1,11 +1,11 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.PrivateFile;
-import dev.banyan.overlay.bulk.store.SparseFile;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
-import dev.banyan.overlay.bulk.store.Traits;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.SparseFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.Traits;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import java.io.IOException;
 import java.util.Arrays;
 

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.Positional;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.DirectorySync;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.StoreException;
-import dev.banyan.overlay.bulk.store.StoreException.Kind;
-import dev.banyan.overlay.bulk.store.StoredName;
-import dev.banyan.overlay.bulk.store.Trees;
+import dev.banyan.overlay.bulk.disk.DirectorySync;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.bulk.disk.Trees;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Puts the certificates of a file into the order in which TLS shows them, since people join files in any. */
-final class CertificateChain {
+public final class CertificateChain {
     private static final byte[] PROOF = {1, 2, 3, 4, 5, 6, 7, 8};
 
     private CertificateChain() {}
@@ -19,7 +19,7 @@ final class CertificateChain {
      *
      * @return empty if none is of that key
      */
-    static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
+    public static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
         return certificates.stream()
                 .filter(certificate -> isOf(key, certificate))
                 .findFirst()
@@ -41,7 +41,7 @@ final class CertificateChain {
     }
 
     /** How such a key signs, as the JDK calls it. */
-    static String signatureBy(PrivateKey key) {
+    public static String signatureBy(PrivateKey key) {
         return switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * @param file for errors
  * @param blocks in the order of the file
  */
-record PemFile(Path file, List<Block> blocks) {
+public record PemFile(Path file, List<Block> blocks) {
     /**
      * What stands between BEGIN and END.
      *
@@ -60,7 +60,7 @@ record PemFile(Path file, List<Block> blocks) {
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", BINARY);
 
     /** @throws IOException if the file cannot be read, or has nothing in PEM; the reason says what to do */
-    static PemFile read(Path file) throws IOException {
+    public static PemFile read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(BYTES_MAX);
@@ -82,7 +82,7 @@ record PemFile(Path file, List<Block> blocks) {
     }
 
     /** All certificates, perhaps none. */
-    List<X509Certificate> certificates() throws IOException {
+    public List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
             if (!block.isCertificate()) {
@@ -105,7 +105,7 @@ record PemFile(Path file, List<Block> blocks) {
     }
 
     /** @throws IOException if there is no key that can be read without a password; the reason says what to do */
-    PrivateKey key() throws IOException {
+    public PrivateKey key() throws IOException {
         Block block = blocks.stream()
                 .filter(Block::isKey)
                 .findFirst()

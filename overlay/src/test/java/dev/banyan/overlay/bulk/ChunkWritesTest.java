@@ -4,11 +4,11 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.DiskPool;
-import dev.banyan.overlay.bulk.store.DiskPoolSettings;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.LeftOvers;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.LeftOvers;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;

@@ -3,9 +3,9 @@ package dev.banyan.overlay.bulk;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.store.DiskPool;
-import dev.banyan.overlay.bulk.store.DiskPoolSettings;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import io.netty.channel.DefaultEventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,9 +4,9 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.ForwardingChannel;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.ForwardingChannel;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package dev.banyan.overlay.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.LeftOvers;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.SourceFile;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.directory.InlineContent;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.FullDisk;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.FullDisk;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.MemberState;

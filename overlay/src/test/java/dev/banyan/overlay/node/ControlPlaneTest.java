@@ -11,7 +11,7 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.admin.BuildVersion;
+import dev.banyan.overlay.status.BuildVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

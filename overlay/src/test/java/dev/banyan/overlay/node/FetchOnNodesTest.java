@@ -12,7 +12,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.origin.ContentStore;
 import dev.banyan.overlay.origin.WebServer;
 import java.io.IOException;

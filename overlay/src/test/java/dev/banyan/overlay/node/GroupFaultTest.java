@@ -15,7 +15,6 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.admin.JournalEntry;
 import dev.banyan.overlay.group.CoreFault;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.tree.actor.TreeBuilder;
@@ -87,7 +86,6 @@ class GroupFaultTest {
             Nodes.Party party = nodes.party("g").receiveEverywhere();
             Group group = party.at("b");
             ActorSystem<?> system = nodes.node("b").system();
-            NodeDesk admin = new NodeDesk(nodes.node("b"), nodes.node("b").member("g"), () -> null);
             Topic<String> news = group.topic("news", TopicCodec.text());
             Publisher<String> publisher = news.publisher();
             CompletionStage<Done> subscription = news.subscribe().runWith(Sink.ignore(), system);
@@ -126,8 +124,6 @@ class GroupFaultTest {
                             Delivery.Message.class,
                             message -> assertThat(message.value()).isEqualTo("hello"));
             assertThat(nodes.node("b").member("g")).isSameAs(group);
-            assertThat(Nodes.answer(admin::health).problems()).isEmpty();
-            assertThat(admin.journal(100)).extracting(JournalEntry::kind).contains("GROUP_REBUILT");
         }
     }
 

@@ -86,7 +86,6 @@ class NodeConfigTest {
     void aFaultThatMayPassIsToldApartFromAMistake() {
         for (String line : List.of(
                 "banyan.security { certificate = none.pem, key = none.pem, trusted = none.pem }",
-                "banyan.admin.read-token-file = none.token",
                 "banyan.receive.hook = [/none/deploy]")) {
             assertThatThrownBy(() -> check(line)).isInstanceOf(UnavailableSettingException.class);
         }
@@ -242,7 +241,6 @@ class NodeConfigTest {
                 "bulk.hot-bytes = lots     | must be a size between 0 bytes and 64 GiB, was 'lots'",
                 "link.up-limit = 40 MB     | must be a rate between 0bit and 1tbit per second, such as 400mbit or 1.5gbit, was '40"
                         + " MB'",
-                "admin.request-limit = 1   | must be a size between 1 KiB and 16 MiB, was 1",
                 "light = perhaps           | must be on or off, was 'perhaps'",
                 "control.host = \"a b\"    | must be an IP address or a host name, was 'a b'",
                 "control.host = 0.0.0.0    | must be an address that peers reach, was '0.0.0.0'; to listen on all addresses, set"

@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** A few real nodes in this JVM; all end with the test. The first one started is the root of every group. */
-final class Nodes implements AutoCloseable {
+public final class Nodes implements AutoCloseable {
     /** At that limit a file of 6 MB takes 20 s: time enough to catch it on its way, and then to take the limit away. */
     static final SendOptions SLOWLY = SendOptions.defaults().withLimit(2_400_000);
 
@@ -41,7 +41,7 @@ final class Nodes implements AutoCloseable {
     private final Map<String, Overlay> started = new LinkedHashMap<>();
 
     /** @param directory for files sent and received */
-    Nodes(Path directory) {
+    public Nodes(Path directory) {
         this.directory = directory;
     }
 
@@ -50,7 +50,7 @@ final class Nodes implements AutoCloseable {
      * ends or dies closes its links, and is missed at once), nobody founds a tree of its own because it heard of no other, and nobody moves
      * because some round trips took longer than others.
      */
-    static OverlaySettings settings(String name) {
+    public static OverlaySettings settings(String name) {
         return OverlaySettings.load()
                 .withName(name)
                 .with("banyan.light", true)
@@ -66,12 +66,12 @@ final class Nodes implements AutoCloseable {
     }
 
     /** With these keys of {@code banyan.security}. */
-    static OverlaySettings secured(OverlaySettings settings, Map<String, Object> security) {
+    public static OverlaySettings secured(OverlaySettings settings, Map<String, Object> security) {
         return OverlaySettings.of(settings.with("banyan.security", security).config());
     }
 
     /** Starts a node; with the given changes to its settings. */
-    Overlay start(String name, UnaryOperator<OverlaySettings> with) {
+    public Overlay start(String name, UnaryOperator<OverlaySettings> with) {
         OverlaySettings settings = settings(name);
         if (started.isEmpty()) {
             settings = settings.with("banyan.tree.root-preference", 100);
@@ -101,12 +101,12 @@ final class Nodes implements AutoCloseable {
         return started.values().iterator().next();
     }
 
-    OverlayNode node(String name) {
+    public OverlayNode node(String name) {
         return (OverlayNode) started.get(name);
     }
 
     /** The named nodes, or all of them, are in that group and in one tree under the first node; they receive nothing yet. */
-    Party party(String group, String... names) {
+    public Party party(String group, String... names) {
         List<String> members = names.length == 0 ? List.copyOf(started.keySet()) : List.of(names);
         Party party = new Party(group);
         List<CompletionStage<Group>> joining =
@@ -139,7 +139,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Some nodes in one group. */
-    final class Party {
+    public final class Party {
         private final String name;
         private final Map<String, Group> groups = new LinkedHashMap<>();
         private final Map<String, List<OverlayEvent>> events = new TreeMap<>();
@@ -169,7 +169,7 @@ final class Nodes implements AutoCloseable {
         }
 
         /** Parent by member, as the root sees it. */
-        Map<String, String> parents() {
+        public Map<String, String> parents() {
             return tree(root()).subtree().stream()
                     .collect(Collectors.toMap(TreeSnapshot.Node::name, TreeSnapshot.Node::parent));
         }

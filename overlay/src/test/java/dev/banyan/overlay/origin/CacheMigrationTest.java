@@ -3,7 +3,7 @@ package dev.banyan.overlay.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.origin.core.SharingRules;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.bulk.store.Digests;
+import dev.banyan.overlay.bulk.disk.Digests;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;

@@ -2,9 +2,9 @@ package dev.banyan.overlay.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

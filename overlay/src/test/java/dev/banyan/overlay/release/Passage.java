@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.store.Directories;
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.banyan.overlay.bulk.store.FileOpener;
-import dev.banyan.overlay.bulk.store.Naming;
-import dev.banyan.overlay.bulk.store.ReceiveStore;
-import dev.banyan.overlay.bulk.store.StoreException;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.Release;
 import io.netty.buffer.Unpooled;

@@ -124,18 +124,7 @@ class CertificateWatchTest {
 
     @Test
     void warnsOnceADayFromThirtyDaysOn() throws Exception {
-        AuthorityDirectory authority = new AuthorityDirectory(directory.resolve("ca"));
-        authority.create("banyan", Duration.ofDays(1000), now);
-        SecuritySettings.Files files = authority
-                .issue(
-                        new AuthorityDirectory.Order(
-                                "a", Duration.ofDays(365), directory.resolve("a"), List.of(), false),
-                        now)
-                .files();
-        watch.use(TestAuthority.section(Map.of(
-                "certificate", files.certificate().toString(),
-                "key", files.key().toString(),
-                "trusted", files.trusted().toString())));
+        watch.use(TestAuthority.section(ours.issueUntil(now.plus(Duration.ofDays(300)), "a")));
         log.list.clear();
         Instant end = watch.expiry().at();
         now = end.minus(Duration.ofDays(31));

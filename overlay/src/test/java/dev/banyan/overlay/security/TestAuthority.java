@@ -24,6 +24,7 @@ public final class TestAuthority {
         authority = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=" + name)
+                .notAfter(Instant.now().plus(Duration.ofDays(1000)))
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         trusted = Files.writeString(directory.resolve(name + ".ca.pem"), authority.getCertificatePEM());
@@ -50,6 +51,10 @@ public final class TestAuthority {
                         .subject("CN=a node")
                         .addSanDnsName(node)
                         .algorithm(key));
+    }
+
+    Map<String, Object> issueUntil(Instant end, String node) throws Exception {
+        return issue(node, new CertificateBuilder().subject("CN=" + node).notAfter(end));
     }
 
     /** The same, valid until yesterday. */

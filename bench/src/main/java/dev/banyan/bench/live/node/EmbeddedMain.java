@@ -2,7 +2,7 @@ package dev.banyan.bench.live.node;
 
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.cli.LogLevel;
+import dev.banyan.server.cli.LogLevel;
 import java.util.List;
 
 /** An application with a Banyan node that is a member of a group. */

@@ -32,7 +32,7 @@ final class Installation {
     static Installation present() throws IOException {
         String home = System.getProperty(HOME);
         if (home == null || !Files.isExecutable(Path.of(home, "banyan"))) {
-            return new Installation(java("dev.banyan.bench.cli.Main"));
+            return new Installation(java("dev.banyan.server.Main"));
         }
         String launcher = Path.of(home, "banyan").toString();
         Process build = new ProcessBuilder(launcher, "version")

@@ -1,7 +1,7 @@
 package dev.banyan.bench.live.node;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.cli.LogLevel;
+import dev.banyan.server.cli.LogLevel;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.actor.AddressFromURIString;

@@ -1,7 +1,7 @@
 package dev.banyan.bench.live.peers;
 
 import dev.banyan.bench.live.node.LibraryMember;
-import dev.banyan.overlay.cli.LogLevel;
+import dev.banyan.server.cli.LogLevel;
 import org.jgroups.JChannel;
 
 /** A member of a JGroups cluster on which nothing runs, with the tcp.xml it comes with. */

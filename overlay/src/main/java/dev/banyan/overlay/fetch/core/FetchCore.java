@@ -1,7 +1,7 @@
 package dev.banyan.overlay.fetch.core;
 
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;

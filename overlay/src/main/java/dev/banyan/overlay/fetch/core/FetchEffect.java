@@ -1,6 +1,6 @@
 package dev.banyan.overlay.fetch.core;
 
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
 
 /** What {@link FetchCore} has its shell do. */
 public sealed interface FetchEffect {

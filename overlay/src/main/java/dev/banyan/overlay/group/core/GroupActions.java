@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.tree.protocol.Input;

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.directory.DirectorySettings;
-import dev.banyan.overlay.bulk.directory.TransferDirectory;
-import dev.banyan.overlay.bulk.directory.TransferMessage;
-import dev.banyan.overlay.bulk.directory.TransferOutcome;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;

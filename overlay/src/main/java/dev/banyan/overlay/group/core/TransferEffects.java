@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.directory.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Member;

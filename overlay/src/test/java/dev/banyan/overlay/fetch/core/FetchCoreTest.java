@@ -2,8 +2,8 @@ package dev.banyan.overlay.fetch.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.directory.DirectoryEffect;
-import dev.banyan.overlay.bulk.directory.EndCause;
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.EndCause;
 import dev.banyan.overlay.bulk.transfer.FileTraits;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;

@@ -1,2 +1,0 @@
-/** What operators install: the files of packages, and what becomes of them on machines. */
-package dev.banyan.bench.packages;

@@ -1,0 +1,57 @@
+<component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0"
+    xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 https://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
+  <files>
+    <file>
+      <source>${banyan.root}/banyan</source>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>${banyan.root}/LICENSE</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${banyan.root}/README.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/package/build</source>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>${banyan.root}/conf</directory>
+      <outputDirectory>conf</outputDirectory>
+      <!-- What somebody has made of the template here. -->
+      <excludes>
+        <exclude>node.conf</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The manual and the settings, under the paths to which README.md links. -->
+    <fileSet>
+      <directory>${banyan.root}</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>*/docs/**</include>
+        <include>*/src/main/resources/reference.conf</include>
+      </includes>
+      <excludes>
+        <exclude>target/**</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+  </dependencySets>
+</component>

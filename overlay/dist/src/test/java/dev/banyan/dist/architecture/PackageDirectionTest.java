@@ -1,0 +1,282 @@
+package dev.banyan.dist.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each package knows only those named here; the list is the architecture page's picture of the packages, line by line. */
+class PackageDirectionTest {
+    private static final JavaClasses PRODUCT = Product.classes();
+
+    /** @param knows packages of Banyan that {@code name} may use besides itself; {@code ..} includes those below */
+    record Part(String name, List<String> knows) {
+        static Part of(String name, String... knows) {
+            return new Part(name, List.of(knows));
+        }
+
+        @Override
+        public String toString() {
+            return name + " knows only " + knows;
+        }
+    }
+
+    static List<Part> parts() {
+        return List.of(
+                Part.of("tree.config"),
+                Part.of("tree.protocol"),
+                Part.of("tree.latency", "tree.protocol", "tree.config"),
+                Part.of("tree.table", "tree.latency", "tree.config"),
+                Part.of("tree.roster", "tree.protocol"),
+                Part.of("tree.attach", "tree.roster", "tree.protocol", "tree.latency", "tree.config"),
+                Part.of("tree.forest", "tree.protocol", "tree.latency", "tree.config"),
+                Part.of("tree.planned", "tree.protocol", "tree.latency", "tree.forest", "tree.config"),
+                Part.of("tree.nice", "tree.protocol", "tree.latency", "tree.config"),
+                Part.of("tree.narada", "tree.protocol", "tree.latency", "tree.config"),
+                Part.of(
+                        "tree.member",
+                        "tree.protocol",
+                        "tree.latency",
+                        "tree.nice",
+                        "tree.narada",
+                        "tree.planned",
+                        "tree.config"),
+                Part.of("tree.sim", "tree.protocol", "tree.latency", "tree.config"),
+                Part.of(
+                        "tree.actor",
+                        "tree.protocol",
+                        "tree.latency",
+                        "tree.attach",
+                        "tree.planned",
+                        "tree.nice",
+                        "tree.narada",
+                        "tree.member",
+                        "tree.config"),
+                Part.of("overlay.membership.core", "tree.protocol", "tree.config"),
+                Part.of(
+                        "overlay.membership",
+                        "overlay.membership.core",
+                        "tree.actor",
+                        "tree.protocol",
+                        "tree.latency",
+                        "tree.config"),
+                Part.of("overlay.security", "tree.config"),
+                Part.of("overlay.admission", "tree.config"),
+                Part.of(
+                        "overlay.link..",
+                        "overlay.admission",
+                        "overlay.security",
+                        "tree.protocol",
+                        "tree.latency",
+                        "tree.table",
+                        "tree.config"),
+                Part.of("overlay.bulk.transfer", "tree.protocol", "tree.config"),
+                Part.of("overlay.bulk.plan", "overlay.bulk.transfer", "tree.protocol", "tree.forest"),
+                Part.of(
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.plan",
+                        "overlay.bulk.transfer",
+                        "tree.protocol",
+                        "tree.config"),
+                Part.of("overlay.live.core", "tree.roster", "tree.protocol", "tree.config"),
+                Part.of("overlay.state.core", "tree.protocol", "tree.config"),
+                Part.of("overlay.state", "overlay", "overlay.state.core", "tree.actor"),
+                Part.of("overlay.bulk.delta"),
+                Part.of(
+                        "overlay.bulk.disk",
+                        "overlay.bulk.delta",
+                        "overlay.bulk.transfer",
+                        "tree.protocol",
+                        "tree.config"),
+                Part.of(
+                        "overlay.bulk",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.plan",
+                        "overlay.bulk.transfer",
+                        "overlay.bulk.delta",
+                        "overlay.bulk.disk",
+                        "overlay.link..",
+                        "tree.actor",
+                        "tree.protocol",
+                        "tree.config"),
+                Part.of("overlay.release.core", "overlay.bulk.transfer"),
+                Part.of("overlay.release", "overlay.release.core", "overlay.bulk.disk", "overlay.bulk.transfer"),
+                Part.of("overlay.hook", "overlay.bulk.disk", "overlay.bulk.transfer", "tree.config", "tree.protocol"),
+                Part.of(
+                        "overlay.group.core",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.plan",
+                        "overlay.bulk.transfer",
+                        "overlay.live.core",
+                        "overlay.state.core",
+                        "tree.attach",
+                        "tree.protocol"),
+                Part.of(
+                        "overlay.group",
+                        "overlay",
+                        "overlay.bulk",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.plan",
+                        "overlay.bulk.transfer",
+                        "overlay.bulk.disk",
+                        "overlay.fetch.core",
+                        "overlay.group.core",
+                        "overlay.hook",
+                        "overlay.link..",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.state",
+                        "overlay.state.core",
+                        "overlay.membership",
+                        "overlay.origin..",
+                        "overlay.recipients",
+                        "overlay.release..",
+                        "overlay.topic",
+                        "tree.."),
+                Part.of(
+                        "overlay.live",
+                        "overlay.group.core",
+                        "overlay.live.core",
+                        "overlay.link..",
+                        "tree.protocol",
+                        "tree.config"),
+                // Of the shells of live streams, files and links only how long frames are, as their codecs write them.
+                Part.of(
+                        "sim",
+                        "overlay.bulk",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.plan",
+                        "overlay.bulk.transfer",
+                        "overlay.fetch.core",
+                        "overlay.group.core",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.state",
+                        "overlay.state.core",
+                        "overlay.link..",
+                        "tree.."),
+                Part.of(
+                        "overlay.topic",
+                        "overlay",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "tree.protocol",
+                        "tree.config"),
+                // The API finds its implementation as a service; it shows nothing of what a node is made of.
+                Part.of("overlay", "tree.config"),
+                Part.of("overlay.fetch.core", "overlay.bulk.coordinator", "overlay.bulk.transfer", "tree.protocol"),
+                Part.of("overlay.origin.core"),
+                Part.of("overlay.recipients", "overlay"),
+                Part.of(
+                        "overlay.origin",
+                        "overlay",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.fetch.core",
+                        "overlay.origin.core",
+                        "tree.config"),
+                Part.of("server.http", "overlay.admission"),
+                Part.of(
+                        "server.mirror",
+                        "overlay",
+                        "overlay.admission",
+                        "server.http",
+                        "overlay.origin..",
+                        "tree.config"),
+                Part.of("server.admin.console"),
+                Part.of(
+                        "server.admin",
+                        "overlay",
+                        "overlay.admission",
+                        "overlay.status",
+                        "server.admin.console",
+                        "overlay.origin..",
+                        "tree.config"),
+                Part.of("server.tracing", "overlay", "tree.config"),
+                Part.of("overlay.status", "overlay"),
+                Part.of("overlay.node", "overlay..", "tree.."),
+                Part.of("server.ca", "overlay.security", "tree.config"),
+                Part.of("server.daemon", "server.admin..", "server.mirror", "server.tracing", "overlay..", "tree.."),
+                Part.of("server.doctor", "server.admin", "server.daemon", "overlay..", "tree.."),
+                Part.of("server", "server..", "overlay", "overlay.node", "overlay.status"),
+                Part.of(
+                        "server.cli",
+                        "overlay",
+                        "server.admin",
+                        "server.ca",
+                        "server.daemon",
+                        "server.doctor",
+                        "server.mirror",
+                        "overlay.status",
+                        "overlay.node",
+                        "overlay.origin..",
+                        "overlay.recipients",
+                        "overlay.security",
+                        "tree.config"),
+                // An application like any other, but for the table of cities and how figures and trees look.
+                Part.of("bench.demo", "overlay", "server.cli", "tree.latency"),
+                Part.of("bench.simulate", "sim", "overlay.link", "tree.."),
+                Part.of("bench.simulate.report", "bench.simulate"),
+                Part.of("bench.live", "server.cli"),
+                Part.of("bench.live.member", "overlay", "bench.live"),
+                Part.of("bench.live.relay", "bench.live", "bench.live.member"),
+                Part.of("bench.live.fanout", "overlay", "bench.live", "bench.live.member"),
+                Part.of("bench.live.node", "overlay", "server.cli", "bench.live"),
+                Part.of("bench.live.repair", "overlay", "bench.live", "bench.live.member"),
+                Part.of("bench.live.overload", "overlay", "bench.live", "bench.live.member"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("parts")
+    void aPackageKnowsOnlyThoseBelowIt(Part part) {
+        classes()
+                .that()
+                .resideInAPackage(Product.PACKAGE + "." + part.name())
+                .should()
+                .onlyDependOnClassesThat(foreign().or(residesIn(part.name())).or(residesInAny(part.knows())))
+                .allowEmptyShould(true)
+                .check(PRODUCT);
+    }
+
+    @Test
+    void noPartOfANodeKnowsTheSimulator() {
+        classes()
+                .that(residesInAny(List.of("tree..", "overlay..", "server..")))
+                .and(DescribedPredicate.not(residesInAny(List.of("tree.sim", "sim"))))
+                .should()
+                .onlyDependOnClassesThat(DescribedPredicate.not(residesInAny(List.of("tree.sim", "sim"))))
+                .check(PRODUCT);
+    }
+
+    @Test
+    void everyPackageOfTheLibrariesHasItsPlaceInTheOrder() {
+        DescribedPredicate<JavaClass> placed =
+                residesInAny(parts().stream().map(Part::name).toList());
+        assertThat(PRODUCT.stream()
+                        .filter(residesInAny(List.of("tree..", "overlay..", "server..", "sim..")))
+                        .filter(placed.negate())
+                        .map(JavaClass::getPackageName)
+                        .distinct())
+                .as("packages that no rule places")
+                .isEmpty();
+    }
+
+    private static DescribedPredicate<JavaClass> foreign() {
+        return DescribedPredicate.not(JavaClass.Predicates.resideInAPackage(Product.PACKAGE + ".."));
+    }
+
+    private static DescribedPredicate<JavaClass> residesIn(String part) {
+        return JavaClass.Predicates.resideInAPackage(Product.PACKAGE + "." + part);
+    }
+
+    private static DescribedPredicate<JavaClass> residesInAny(List<String> parts) {
+        return JavaClass.Predicates.resideInAnyPackage(
+                parts.stream().map(part -> Product.PACKAGE + "." + part).toArray(String[]::new));
+    }
+}

@@ -1,0 +1,58 @@
+package dev.banyan.dist.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.Recording;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A new record component or case is binary compatible, but breaks patterns and exhaustive switches in applications. */
+class ReleasedTypesTest {
+    @Test
+    void releasedRecordsEnumsAndSealedTypesKeepTheirComponentsAndCases() throws IOException {
+        List<String> shapes = Product.classes().stream()
+                .filter(type -> type.getPackageName().equals("dev.banyan.overlay"))
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                // Concrete classes have no cases, and some need optional libraries to load.
+                .filter(type -> type.isEnum()
+                        || type.isRecord()
+                        || type.isInterface()
+                        || type.getModifiers().contains(JavaModifier.ABSTRACT))
+                .map(JavaClass::reflect)
+                .flatMap(type -> parts(type).map(parts -> type.getName() + " " + parts.toList()).stream())
+                .sorted()
+                .toList();
+        Recording recording = Recording.of("types");
+        recording.propose(shapes);
+        assertThat(shapes).containsAll(recording.lines());
+    }
+
+    private static Optional<Stream<String>> parts(Class<?> type) {
+        if (type.isEnum()) {
+            return Optional.of(Arrays.stream(type.getEnumConstants()).map(constant -> ((Enum<?>) constant).name()));
+        }
+        if (type.isRecord()) {
+            return Optional.of(Arrays.stream(type.getRecordComponents()).map(component -> component.getName()));
+        }
+        return Optional.ofNullable(type.getPermittedSubclasses())
+                .map(cases -> Arrays.stream(cases).map(Class::getSimpleName).sorted());
+    }
+
+    @Test
+    void everySettingThatAReleaseListedIsStillListed() throws IOException {
+        List<String> keys = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan").entrySet().stream()
+                .map(setting -> setting.getKey())
+                .sorted()
+                .toList();
+        Recording recording = Recording.of("settings");
+        recording.propose(keys);
+        assertThat(keys).containsAll(recording.lines());
+    }
+}

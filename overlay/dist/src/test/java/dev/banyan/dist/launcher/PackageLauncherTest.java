@@ -1,0 +1,138 @@
+package dev.banyan.dist.launcher;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.dist.launcher.Checkout.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher beside jars that are built already, on a machine with neither compiler nor Maven. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "a shell script")
+class PackageLauncherTest {
+    private static final String PREPARING =
+            "preparing Banyan for Java 21.0.1 (first use), which takes some seconds ...\n";
+
+    @TempDir
+    Path directory;
+
+    private Checkout checkout;
+    private Path installed;
+
+    @BeforeEach
+    void install() throws IOException {
+        checkout = new Checkout(directory);
+        checkout.removeCompiler();
+        checkout.removeMaven();
+        installed = Files.createDirectories(directory.resolve("a package"));
+        Files.copy(checkout.root.resolve("banyan"), installed.resolve("banyan"), COPY_ATTRIBUTES);
+        Files.createDirectory(installed.resolve("lib"));
+        Files.writeString(installed.resolve("lib/a.jar"), "class A {}");
+    }
+
+    @AfterEach
+    void endAll() throws Exception {
+        checkout.close();
+    }
+
+    private Result run(String... arguments) throws IOException {
+        return checkout.start(installed.resolve("banyan"), installed, arguments).result();
+    }
+
+    @Test
+    void runsWithoutSourcesCompilerAndMaven() throws IOException {
+        Result result = run("version");
+
+        assertThat(result.err()).isEmpty();
+        assertThat(result.out().lines()).containsSubsequence("-cp", installed.toRealPath() + "/lib/*", "version");
+        assertThat(run("bench", "fanout").err())
+                .hasLineCount(1)
+                .contains("without JGroups and others", "--contestants banyan,tcp-tree");
+    }
+
+    @Test
+    void makesTheArchiveOfClassesOnceForEachJava() throws IOException {
+        nameTheBuild("one");
+        checkout.write("java-archives", "");
+
+        Result first = run("version");
+        assertThat(first.err()).isEqualTo(PREPARING);
+        assertThat(first.out().lines())
+                .contains("-XX:SharedArchiveFile=" + installed.toRealPath() + "/classes/one-21.0.1");
+        assertThat(run("version")).satisfies(second -> {
+            assertThat(second.err()).isEmpty();
+            assertThat(second.out()).isEqualTo(first.out());
+        });
+
+        checkout.installJdk("21.0.2");
+        assertThat(run("version").err()).isEqualTo(PREPARING.replace("21.0.1", "21.0.2"));
+    }
+
+    @Test
+    void makesTheArchiveAnewForAnotherBuild() throws IOException {
+        nameTheBuild("one");
+        checkout.write("java-archives", "");
+        run("version");
+        nameTheBuild("two");
+
+        assertThat(run("version").out()).contains("/classes/two-21.0.1");
+    }
+
+    @Test
+    void startsWithoutAnArchiveWhereNoneCanBeMadeAndTriesOnceADay() throws IOException {
+        nameTheBuild("one");
+
+        assertThat(run("version")).satisfies(first -> {
+            assertThat(first.exitCode()).isZero();
+            assertThat(first.err()).isEqualTo(PREPARING);
+            assertThat(first.out()).doesNotContain("-XX:SharedArchiveFile=");
+        });
+        assertThat(run("version").err()).isEmpty();
+
+        Files.setLastModifiedTime(
+                installed.resolve("classes/one-21.0.1"),
+                FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        assertThat(run("version").err()).isEqualTo(PREPARING);
+    }
+
+    @Test
+    void prefersTheJavaThatThePackageBrings() throws IOException {
+        Checkout.executable(installed.resolve("runtime/bin/java"), "#!/bin/sh\necho its own\n");
+        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"17.0.15\"\n");
+
+        assertThat(run("version").out()).isEqualTo("its own\n");
+    }
+
+    @Test
+    void commandsAskTheNodeThatThePackageConfigures() throws IOException {
+        assertThat(run("status").out()).doesNotContain("-Dbanyan.node=");
+        Path node = Files.writeString(directory.resolve("node.conf"), "");
+        Files.createSymbolicLink(
+                Files.createDirectory(installed.resolve("conf")).resolve("node.conf"), node);
+
+        assertThat(run("status").out().lines()).contains("-Dbanyan.node=" + node.toRealPath());
+    }
+
+    @Test
+    void saysWhichJavaToInstall() throws IOException {
+        checkout.installJdk("11.0.2");
+
+        assertThat(run("version").err())
+                .contains("is too old; install Java 17 or newer", "openjdk-17-jre-headless")
+                .hasLineCount(1);
+    }
+
+    private void nameTheBuild(String name) throws IOException {
+        Files.writeString(installed.resolve("build"), name + "\n");
+    }
+}

@@ -1,0 +1,115 @@
+package dev.banyan.dist.packages;
+
+import static dev.banyan.overlay.Patience.RUN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.overlay.status.BuildVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive that brings its own Java has all parts of it that nodes need. */
+@Tag("packages")
+@Tag("long")
+@EnabledIf(value = "isMade", disabledReason = "this JDK or system makes none")
+class RuntimeArchiveTest {
+    private static final Path ARCHIVE = PackageContent.DIRECTORY.resolve(
+            "banyan-" + BuildVersion.get() + "-linux-" + System.getProperty("os.arch") + ".tar.gz");
+
+    /** An authority and two nodes, as the manual makes them. */
+    private static final String CERTIFICATES = """
+            new="-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+            openssl req -x509 $new -days 2 -subj "/CN=my cluster" -keyout ca.key -out ca.pem
+            for node in node-1 node-2; do
+                openssl req $new -subj "/CN=$node" -keyout $node.key -out $node.csr
+                openssl x509 -req -days 2 -in $node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -out $node.pem
+            done
+            """;
+
+    @TempDir
+    Path directory;
+
+    private final List<Process> nodes = new ArrayList<>();
+    private String launcher;
+
+    static boolean isMade() {
+        return Files.exists(ARCHIVE);
+    }
+
+    @BeforeEach
+    void unpack() throws Exception {
+        run("tar", "xzf", ARCHIVE.toAbsolutePath().toString());
+        launcher = directory.resolve("banyan-" + BuildVersion.get() + "/banyan").toString();
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        nodes.forEach(Process::destroy);
+        for (Process node : nodes) {
+            node.waitFor(RUN.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void nodesFindEachOtherByNameAndProveWhoTheyAre() throws Exception {
+        run("sh", "-ec", CERTIFICATES);
+        Path first = start("node-1", "[]");
+        Path told = directory.resolve("node-1/admin.address");
+        await().until(() -> Files.exists(told));
+        String status = run(launcher, "status", "--node", first.toString());
+        String seed = status.replaceFirst("(?s).*control (localhost:\\d+),.*", "$1");
+        start("node-2", "[\"" + seed + "\"]");
+        await().until(() -> run(launcher, "members", "--node", first.toString()).contains("node-2"));
+
+        Path file = Files.writeString(directory.resolve("file"), "content");
+        run(launcher, "send", file.toString(), "--wait", "1", "--node", first.toString());
+
+        assertThat(directory.resolve("received-node-2/file")).hasContent("content");
+    }
+
+    private Path start(String name, String seeds) throws IOException {
+        Path config = Files.writeString(directory.resolve(name + ".conf"), """
+                banyan {
+                  name = %1$s
+                  seed-nodes = %2$s
+                  state-directory = "%3$s/%1$s"
+                  bulk.receive-directory = "%3$s/received-%1$s"
+                  control.host = localhost
+                  link.host = localhost
+                  security { certificate = "%3$s/%1$s.pem", key = "%3$s/%1$s.key", trusted = "%3$s/ca.pem" }
+                }
+                """.formatted(name, seeds, directory));
+        nodes.add(process(name + ".log", launcher, "node", "--config", config.toString()));
+        return config;
+    }
+
+    private String run(String... words) throws IOException, InterruptedException {
+        Process process = process("output", words);
+        assertThat(process.waitFor(RUN.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        String said = Files.readString(directory.resolve("output"));
+        assertThat(process.exitValue()).as(said).isZero();
+        return said;
+    }
+
+    /** Where no Java but its own is known. */
+    private Process process(String output, String... words) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(output).toFile());
+        builder.environment().clear();
+        builder.environment().putAll(Map.of("PATH", "/usr/bin:/bin", "JAVA_HOME", "/nonexistent"));
+        return builder.start();
+    }
+}

@@ -1,0 +1,278 @@
+package dev.banyan.dist.processes;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.server.CommandProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** One node started from a config file, as an operator does; talked to through its admin interface. */
+final class NodeProcess {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** In bits per second; 14 MB take 14 s. */
+    static final String SLOWLY = "8mbit";
+
+    final String name;
+    final Path config;
+    private final Path directory;
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(SOON).build();
+    private List<String> runner = List.of();
+    private String classPath = CommandProcess.THIS_BUILD;
+    private Process process;
+    private int lives;
+
+    /** @param directory of this node alone: config, state, received files, output */
+    NodeProcess(String name, Path directory, String settings) throws IOException {
+        this.name = name;
+        this.directory = Files.createDirectories(directory);
+        this.config = Files.writeString(directory.resolve("node.conf"), settings);
+    }
+
+    /** Has it started by a command that runs another and becomes that process, such as {@code unshare}. */
+    void startBy(List<String> words) {
+        runner = words;
+    }
+
+    /** From its next start on it runs the build that has this class path. */
+    NodeProcess install(String build) {
+        classPath = build;
+        return this;
+    }
+
+    /** Starts it, again if it ran before; returns at once. */
+    NodeProcess start() throws IOException {
+        Files.deleteIfExists(directory.resolve("state/admin.address"));
+        Path output = directory.resolve("output-" + ++lives);
+        ProcessBuilder builder = CommandProcess.from(classPath, "node", "--config", config.toString());
+        builder.command().addAll(0, runner);
+        process = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        return this;
+    }
+
+    /** What it wrote in its present life, or the last one. */
+    String output() {
+        try {
+            return Files.readString(directory.resolve("output-" + lives));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /** Ends it without a word, as a crash does. */
+    void kill() throws InterruptedException {
+        process.destroyForcibly();
+        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    /** Sends a signal: STOP, CONT, TERM. */
+    void signal(String signal) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid())).start();
+        assertThat(kill.waitFor()).as("kill -" + signal).isZero();
+    }
+
+    /** Waits for its end. */
+    int exitCode() throws InterruptedException {
+        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
+                .as(name + " ends; it wrote: " + output())
+                .isTrue();
+        return process.exitValue();
+    }
+
+    void end() {
+        if (process != null && process.isAlive()) {
+            process.destroyForcibly();
+        }
+    }
+
+    JsonNode get(String path) {
+        try {
+            return JSON.readTree(exchange(path, null).body());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    JsonNode send(Path file) throws IOException {
+        return send(JSON.createObjectNode().put("file", file.toString()));
+    }
+
+    /** Sends it so slowly that it can be caught on its way. @return where the admin interface has the transfer */
+    String sendSlowly(Path file) throws IOException {
+        return sendAt(SLOWLY, file);
+    }
+
+    /** The same with that limit. */
+    String sendAt(String limit, Path file) throws IOException {
+        ObjectNode order = JSON.createObjectNode().put("file", file.toString()).put("limit", limit);
+        return "/v1/transfers/" + send(order).path("id").asText();
+    }
+
+    /** From now on the transfer goes as quickly as it can. */
+    void hurry(String transfer) throws IOException {
+        assertThat(post(transfer + "/limit", "{\"limit\": \"0\"}").statusCode()).isEqualTo(200);
+    }
+
+    private JsonNode send(ObjectNode order) throws IOException {
+        HttpResponse<String> answer = post("/v1/send", order.toString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
+        return JSON.readTree(answer.body());
+    }
+
+    HttpResponse<String> post(String path, String body) throws IOException {
+        return exchange(path, body);
+    }
+
+    /** The lines of an answer that lasts, as they come. */
+    Stream<String> lines(String path) throws IOException, InterruptedException {
+        return http.send(request(path).build(), HttpResponse.BodyHandlers.ofLines())
+                .body();
+    }
+
+    /** Opens a WebSocket whose answers nobody reads. */
+    WebSocket socket(String path) throws IOException {
+        return http.newWebSocketBuilder()
+                .connectTimeout(SOON)
+                .header("Authorization", authorization())
+                .buildAsync(uri("ws", path), new WebSocket.Listener() {})
+                .join();
+    }
+
+    /** An address that opens its console once. */
+    String console() throws IOException {
+        return uri(
+                        "http",
+                        JSON.readTree(post("/v1/console", "{}").body())
+                                .path("path")
+                                .asText())
+                .toString();
+    }
+
+    private URI uri(String scheme, String path) throws IOException {
+        return URI.create(scheme + "://"
+                + Files.readString(directory.resolve("state/admin.address")).strip() + path);
+    }
+
+    private String authorization() throws IOException {
+        return "Bearer "
+                + Files.readString(directory.resolve("state/admin.token")).strip();
+    }
+
+    private HttpRequest.Builder request(String path) throws IOException {
+        return HttpRequest.newBuilder(uri("http", path)).timeout(SOON).header("Authorization", authorization());
+    }
+
+    private HttpResponse<String> exchange(String path, String body) throws IOException {
+        HttpRequest.Builder request = request(path);
+        if (body != null) {
+            request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body));
+        }
+        try {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Waits until it says that it is a member of its cluster, attached, and sees so many members in its tree. */
+    void awaitTreeOf(int members) {
+        await(name + " sees a tree of " + members)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptions()
+                .failFast(() -> assertThat(process.isAlive())
+                        .as(name + " runs; it wrote: " + output())
+                        .isTrue())
+                .until(() -> {
+                    JsonNode nodes = get("/v1/tree").path("nodes");
+                    int attached = 0;
+                    for (JsonNode node : nodes) {
+                        attached += node.path("depth").asInt() >= 0 ? 1 : 0;
+                    }
+                    return attached == members;
+                });
+    }
+
+    /** The latest transfer of that file; missing if there is none. */
+    JsonNode transfer(Path file) {
+        JsonNode latest = MissingNode.getInstance();
+        for (JsonNode transfer : get("/v1/transfers").path("transfers")) {
+            latest =
+                    transfer.path("fileName").asText().equals(file.getFileName().toString()) ? transfer : latest;
+        }
+        return latest;
+    }
+
+    void awaitTransfer(String what, Path file, Predicate<JsonNode> wanted) {
+        await(name + " sees " + what).pollInterval(Duration.ofMillis(50)).until(() -> wanted.test(transfer(file)));
+    }
+
+    /** What its journal says of how it came to its present parent. */
+    JsonNode lastParentChange() {
+        JsonNode last = null;
+        for (JsonNode entry : get("/v1/journal").path("entries")) {
+            last = entry.path("kind").asText().equals("PARENT_CHANGED") ? entry : last;
+        }
+        assertThat(last).as("a parent change in the journal of " + name).isNotNull();
+        return last;
+    }
+
+    /** Waits until it has another parent in place of that one, and returns since when by its journal. */
+    Instant awaitParentAfter(NodeProcess former) {
+        await(name + " has another parent than " + former.name)
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> lastParentChange().path("from").asText().equals(former.name));
+        return Instant.parse(lastParentChange().path("at").asText());
+    }
+
+    /** Whether its journal has an entry of that kind. */
+    boolean journalHas(String kind) {
+        for (JsonNode entry : get("/v1/journal").path("entries")) {
+            if (entry.path("kind").asText().equals(kind)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Members of its cluster as it sees it, itself included. */
+    int members() {
+        return get("/v1/status").path("membership").path("members").size();
+    }
+
+    boolean isMember() {
+        return get("/v1/status").path("membership").path("state").asText().equals("MEMBER");
+    }
+
+    Path received(String fileName) {
+        return directory.resolve("received").resolve(fileName);
+    }
+}

@@ -1,0 +1,266 @@
+package dev.banyan.dist.processes;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.dist.processes.ProcessFleet.Interior;
+import dev.banyan.tree.config.BitRate;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Five nodes in processes of their own send files while some of them are killed, frozen, restarted or told to end. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "signals")
+class NodeProcessesTest {
+    private static final String SETTINGS = """
+            tree.fan-out = 2
+            link.threads = 1
+            """;
+
+    private static final int FILE_BYTES = 14_000_000;
+
+    /** From the moment at which a parent stands still. */
+    private static final Duration MOVED_WITHIN = Duration.ofSeconds(4);
+
+    @TempDir
+    static Path directory;
+
+    private static ProcessFleet fleet;
+
+    @BeforeAll
+    static void start() throws Exception {
+        fleet = new ProcessFleet(directory, 5, SETTINGS).startAll();
+    }
+
+    /** A test that fails leaves nodes dead that the next one counts on. */
+    @BeforeEach
+    void complete() throws Exception {
+        fleet.startDead();
+    }
+
+    @AfterAll
+    static void stop() {
+        fleet.close();
+    }
+
+    @Test
+    void aKilledNodeCostsNobodyTheFileAndGoesOnWhereItWasWhenItIsBack() throws Exception {
+        NodeProcess root = fleet.root();
+        Interior victim = fleet.interior(root);
+        Path file = fleet.randomFile("killed.bin", FILE_BYTES);
+        String sending = root.sendSlowly(file);
+        ProcessFleet.awaitPart(victim.node(), file, 0.1);
+
+        victim.node().kill();
+
+        for (NodeProcess child : victim.children()) {
+            child.awaitParentAfter(victim.node());
+            JsonNode change = child.lastParentChange();
+            assertThat(change.path("cause").asText()).as(child.output()).isEqualTo("PARENT_LOST");
+            assertThat(change.path("to").isNull()).isFalse();
+        }
+        root.hurry(sending);
+        for (NodeProcess node : fleet.without(root, victim.node())) {
+            ProcessFleet.awaitFile(node, file);
+        }
+        victim.node().start().awaitTreeOf(5);
+        ProcessFleet.awaitFile(victim.node(), file);
+        victim.node()
+                .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
+        JsonNode transfer = victim.node().transfer(file);
+        assertThat(transfer.path("resumedBytes").asLong()).isPositive();
+        assertThat(transfer.path("bytesReceived").asLong())
+                .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
+    }
+
+    @Test
+    void aNodeThatIsKilledWhileADirectoryComesHasTheFormerVersionUntilTheNewOneIsThere() throws Exception {
+        NodeProcess root = fleet.root();
+        NodeProcess victim = fleet.interior(root).node();
+        Path app = Files.createDirectory(directory.resolve("app"));
+        root.send(version(app, 1));
+        for (NodeProcess node : fleet.without(root)) {
+            awaitVersion(node, 1);
+        }
+        String sending = root.sendSlowly(version(app, 2));
+        ProcessFleet.awaitPart(victim, app, 0.1);
+
+        victim.kill();
+
+        assertVersion(victim, 1);
+        root.hurry(sending);
+        victim.start().awaitTreeOf(5);
+        for (NodeProcess node : fleet.without(root)) {
+            awaitVersion(node, 2);
+        }
+        assertThat(victim.transfer(app).path("resumedBytes").asLong()).isPositive();
+    }
+
+    /** Writes the number into each file. */
+    private static Path version(Path app, int number) throws IOException {
+        byte[] content = new byte[100_000];
+        Arrays.fill(content, (byte) number);
+        for (int file = 0; file < FILE_BYTES / content.length; file++) {
+            Files.write(app.resolve("file-" + file), content);
+        }
+        return app;
+    }
+
+    private static void awaitVersion(NodeProcess node, int number) {
+        Awaitility.await(node.name + " has version " + number)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertVersion(node, number));
+    }
+
+    private static void assertVersion(NodeProcess node, int number) throws IOException {
+        Path version = node.received("app").toRealPath();
+        for (int file = 0; file < FILE_BYTES / 100_000; file++) {
+            byte[] content = Files.readAllBytes(version.resolve("file-" + file));
+            assertThat(content).hasSize(100_000).startsWith(number).endsWith(number);
+        }
+    }
+
+    @Test
+    void aSourceThatWasKilledSendsTheFileAgainAndTheOthersGoOnWithWhatTheyHave() throws Exception {
+        // Not the first seed, which is the root: started again on a busy machine, it may found a cluster of its own,
+        // and that
+        // takes a while to mend.
+        NodeProcess source = fleet.without(fleet.root()).get(0);
+        Path file = fleet.randomFile("again.bin", FILE_BYTES + 3);
+        source.sendSlowly(file);
+        for (NodeProcess receiver : fleet.without(source)) {
+            ProcessFleet.awaitPart(receiver, file, 0.1);
+        }
+
+        source.kill();
+        source.start().awaitTreeOf(5);
+        String again = source.sendSlowly(file);
+
+        for (NodeProcess receiver : fleet.without(source)) {
+            receiver.awaitTransfer(
+                    "what it took up", file, t -> t.path("resumedBytes").asLong() > 0);
+        }
+        source.hurry(again);
+        for (NodeProcess receiver : fleet.without(source)) {
+            ProcessFleet.awaitFile(receiver, file);
+        }
+        // On offer, it would be one more transfer of whoever the next test starts again.
+        assertThat(source.post(again + "/cancel", "").statusCode()).isEqualTo(200);
+    }
+
+    /** A busy machine makes the move slower, never quicker: one within the bound shows that nothing else holds it up. */
+    @Test
+    void theChildrenOfAFrozenNodeMoveAwayAndItFinishesWhenItThaws() throws Exception {
+        long end = System.nanoTime() + SOON.toNanos();
+        Duration quickest = freeze("frozen-1.bin");
+        for (int more = 2; quickest.compareTo(MOVED_WITHIN) >= 0 && System.nanoTime() - end < 0; more++) {
+            Duration took = freeze("frozen-" + more + ".bin");
+            quickest = took.compareTo(quickest) < 0 ? took : quickest;
+        }
+        assertThat(quickest).as("time until all children have another parent").isLessThan(MOVED_WITHIN);
+    }
+
+    /** Freezes a node in mid-transfer until all others have the file. @return the longest time that a child of it took to move away */
+    private static Duration freeze(String fileName) throws Exception {
+        NodeProcess root = fleet.root();
+        Interior frozen = fleet.interior(root);
+        Path file = fleet.randomFile(fileName, FILE_BYTES + 1);
+        String sending = root.sendSlowly(file);
+        ProcessFleet.awaitPart(frozen.node(), file, 0.1);
+
+        Instant frozenAt = Instant.now();
+        frozen.node().signal("STOP");
+
+        Duration slowest = Duration.ZERO;
+        for (NodeProcess child : frozen.children()) {
+            Duration took = Duration.between(frozenAt, child.awaitParentAfter(frozen.node()));
+            slowest = took.compareTo(slowest) > 0 ? took : slowest;
+        }
+        root.hurry(sending);
+        for (NodeProcess node : fleet.without(root, frozen.node())) {
+            ProcessFleet.awaitFile(node, file);
+        }
+        frozen.node().signal("CONT");
+        ProcessFleet.awaitFile(frozen.node(), file);
+        root.awaitTreeOf(5);
+        return slowest;
+    }
+
+    @Test
+    void aNodeThatIsToldToEndMovesItsChildrenFirst() throws Exception {
+        NodeProcess root = fleet.root();
+        Interior leaver = fleet.interior(root);
+
+        leaver.node().signal("TERM");
+
+        assertThat(leaver.node().exitCode()).isZero();
+        root.awaitTreeOf(4);
+        for (NodeProcess child : leaver.children()) {
+            JsonNode change = child.lastParentChange();
+            assertThat(change.path("cause").asText()).as(child.output()).isEqualTo("PARENT_LEFT");
+            assertThat(change.path("detachedMillis").asDouble()).isZero();
+        }
+        leaver.node().start();
+        root.awaitTreeOf(5);
+    }
+
+    private static void awaitLimit(NodeProcess node, Path file, String limit) {
+        long bitsPerSecond = BitRate.parse(limit).bitsPerSecond();
+        node.awaitTransfer(
+                "a limit of " + limit, file, t -> t.path("limitBitsPerSecond").asLong() == bitsPerSecond);
+    }
+
+    @Test
+    void aTransferIsLimitedAndCancelledWhileItRunsAndNotAfterwards() throws Exception {
+        NodeProcess root = fleet.root();
+        Path file = fleet.randomFile("cancelled.bin", FILE_BYTES + 2);
+        String path = root.sendSlowly(file);
+        for (NodeProcess node : fleet.all()) {
+            awaitLimit(node, file, NodeProcess.SLOWLY);
+        }
+        ProcessFleet.awaitPart(fleet.without(root).get(0), file, 0.01);
+
+        assertThat(root.post(path + "/limit", "{\"limit\": \"4mbit\"}").statusCode())
+                .isEqualTo(200);
+        for (NodeProcess node : fleet.all()) {
+            awaitLimit(node, file, "4mbit");
+        }
+        assertThat(root.post(path + "/cancel", "").statusCode()).isEqualTo(200);
+
+        for (NodeProcess node : fleet.all()) {
+            node.awaitTransfer("its end", file, t -> t.path("state").asText().equals("ENDED"));
+            assertThat(node.received("cancelled.bin")).doesNotExist();
+        }
+        HttpResponse<String> late = root.post(path + "/limit", "{\"limit\": \"0\"}");
+        assertThat(late.statusCode()).isEqualTo(409);
+        assertThat(late.body()).contains("cancelled.bin has ended: cancelled by an operator");
+    }
+
+    @Test
+    void aSecondNodeOfTheSameStateDirectoryIsToldWhoHasIt() throws Exception {
+        NodeProcess first = fleet.all().get(4);
+        NodeProcess second = new NodeProcess("twin", directory.resolve("twin"), """
+                banyan { name = "twin", state-directory = "%s", link.port = 0 }
+                """.formatted(
+                        directory.resolve(first.name).resolve("state")));
+
+        second.start();
+
+        assertThat(second.exitCode()).isEqualTo(1);
+        assertThat(second.output()).contains("process " + first.pid(), "banyan.state-directory");
+        assertThat(first.isAlive()).isTrue();
+    }
+}

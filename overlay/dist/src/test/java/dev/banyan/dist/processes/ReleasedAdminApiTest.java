@@ -1,0 +1,112 @@
+package dev.banyan.dist.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.Recording;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes answer with the paths, statuses, JSON fields and metrics that a release had. */
+class ReleasedAdminApiTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir
+    Path directory;
+
+    private final Set<String> facts = new TreeSet<>();
+
+    @Test
+    void everyReleasedPathFieldAndMetricRemains() throws Exception {
+        Recording recording = Recording.of("admin-api");
+        try (ProcessFleet fleet = new ProcessFleet(directory, 2, "labels.role = web").startAll()) {
+            NodeProcess node = fleet.node("n1");
+            String transfer = command(fleet, node);
+            // Round trips and rates appear when they have been measured.
+            await().untilAsserted(() -> {
+                read(node, transfer);
+                recording.propose(facts);
+                assertThat(facts).containsAll(recording.lines());
+            });
+        }
+    }
+
+    /** Makes every kind of change once. Returns the path of a finished transfer. */
+    private String command(ProcessFleet fleet, NodeProcess node) throws IOException {
+        Path app = Files.createDirectory(directory.resolve("app"));
+        for (String version : List.of("1", "22")) {
+            Files.writeString(app.resolve("version"), version);
+            awaitComplete(node, post(node, "/v1/send", "/v1/send", "{\"file\": \"" + app + "\"}"));
+        }
+        String finished = awaitComplete(
+                node, post(node, "/v1/releases/NAME/rollback", "/v1/releases/app/rollback", "{\"to\": [\"n2\"]}"));
+        String slow = node.sendAt("64kbit", fleet.randomFile("slow", 4_000_000));
+        post(node, "/v1/transfers/ID/limit", slow + "/limit", "{\"limit\": \"65kbit\"}");
+        post(node, "/v1/transfers/ID/cancel", slow + "/cancel", "{}");
+        post(node, "/v1/state/TABLE", "/v1/state/gone", "{\"value\": \"1\"}");
+        post(node, "/v1/state/TABLE/remove", "/v1/state/gone/remove", "{}");
+        post(node, "/v1/state/TABLE", "/v1/state/load", "{\"value\": \"1\"}");
+        post(node, "/v1/questions/TOPIC", "/v1/questions/q", "{\"question\": \"?\", \"withinMillis\": 100}");
+        for (String path :
+                List.of("/v1/limits", "/v1/reload", "/v1/console", "/v1/answers", "/v1/fetch", "/v1/preload")) {
+            post(node, path, path, path.equals("/v1/limits") ? "{\"up\": \"1gbit\"}" : "{}");
+        }
+        return finished;
+    }
+
+    private static String awaitComplete(NodeProcess node, JsonNode sent) {
+        String path = "/v1/transfers/" + sent.path("id").asText();
+        await().until(() -> node.get(path).path("done").asBoolean());
+        return path;
+    }
+
+    private JsonNode post(NodeProcess node, String pattern, String path, String body) throws IOException {
+        HttpResponse<String> response = node.post(path, body);
+        JsonNode json = JSON.readTree(response.body());
+        describe("POST " + pattern + " " + response.statusCode() + " ", json);
+        return json;
+    }
+
+    private void read(NodeProcess node, String transfer) throws IOException, InterruptedException {
+        for (String path : List.of(
+                "/health",
+                "/v1/status",
+                "/v1/tree",
+                "/v1/members",
+                "/v1/members/n2/why",
+                "/v1/transfers",
+                "/v1/journal",
+                "/v1/topics",
+                "/v1/state",
+                "/v1/state/load",
+                "/v1/releases",
+                "/v1/limits")) {
+            describe("GET " + path + " ", node.get(path));
+        }
+        describe("GET /v1/transfers/ID ", node.get(transfer));
+        describe("GET /v1/transfers/ID/members ", node.get(transfer + "/members"));
+        try (Stream<String> lines = node.lines("/metrics")) {
+            lines.filter(line -> line.startsWith("# TYPE banyan_"))
+                    .forEach(line -> facts.add("metric " + line.substring("# TYPE ".length())));
+        }
+    }
+
+    private void describe(String prefix, JsonNode json) {
+        facts.add(prefix.strip());
+        if (json.isArray()) {
+            json.forEach(element -> describe(prefix + "[]", element));
+        } else {
+            json.properties().forEach(field -> describe(prefix + "." + field.getKey(), field.getValue()));
+        }
+    }
+}

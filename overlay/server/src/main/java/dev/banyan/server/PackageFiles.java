@@ -1,0 +1,111 @@
+package dev.banyan.server;
+
+import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.server.cli.Console;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+
+/**
+ * Writes what packages have beside the jars, whenever Maven makes them: the manual page, the completion for bash, the changelog that Debian asks
+ * for, and the name of the build.
+ */
+public final class PackageFiles {
+    private static final int BUILD_NAME_BYTES = 8;
+
+    /** Where the header of gzip says how hard the writer tried (RFC 1952, XFL). */
+    private static final int GZIP_EFFORT = 8;
+
+    private static final byte GZIP_EFFORT_BEST = 2;
+
+    private PackageFiles() {}
+
+    /** @param args the directory to write to, when the release was made (ISO 8601), and the maintainer as "NAME <ADDRESS>" */
+    public static void main(String[] args) throws IOException {
+        Path directory = Files.createDirectories(Path.of(args[0]));
+        Console nobody = new Console(
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream(),
+                new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+        CommandLine commandLine = Main.commandLine(nobody, new Main());
+        // Shells read it, nobody runs it.
+        Files.writeString(
+                directory.resolve("banyan"),
+                AutoComplete.bash("banyan", commandLine).replaceFirst("^#!.*\n", ""));
+        compress(directory.resolve("banyan.1.gz"), ManualPage.of(commandLine, BuildVersion.get()));
+        compress(directory.resolve("changelog.gz"), changelog(Instant.parse(args[1]), args[2]));
+        Files.writeString(directory.resolve("build"), buildName(System.getProperty("java.class.path")) + "\n");
+    }
+
+    private static String changelog(Instant released, String maintainer) {
+        return """
+                banyan (%s) stable; urgency=medium
+
+                  * Release.
+
+                 -- %s  %s
+                """.formatted(
+                        BuildVersion.get(),
+                        maintainer,
+                        DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ROOT)
+                                .format(released.atOffset(ZoneOffset.UTC)));
+    }
+
+    private static void compress(Path file, String text) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new BestCompression(compressed)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        byte[] bytes = compressed.toByteArray();
+        bytes[GZIP_EFFORT] = GZIP_EFFORT_BEST;
+        Files.write(file, bytes);
+    }
+
+    /** The same for the same classes and resources. */
+    private static String buildName(String classPath) throws IOException {
+        MessageDigest digest = sha256();
+        try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+            for (String entry : classPath.split(File.pathSeparator)) {
+                try (Stream<Path> files = Files.walk(Path.of(entry))) {
+                    for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                        Files.copy(file, out);
+                    }
+                }
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, BUILD_NAME_BYTES);
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Debian wants it, and looks at the header for it. */
+    private static final class BestCompression extends GZIPOutputStream {
+        BestCompression(OutputStream out) throws IOException {
+            super(out);
+            def.setLevel(Deflater.BEST_COMPRESSION);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.banyan.server.admin;
+
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A token that the operator keeps in a file, for tools that only read: unlike the node's own, it stays the same when the node starts again, and
+ * another user, such as that of Prometheus, can read it.
+ */
+final class ReadTokenFile {
+    private static final int LENGTH_MIN = 16;
+    private static final int LENGTH_MAX = 4096;
+    /** As RFC 6750 writes bearer tokens. */
+    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+
+    private ReadTokenFile() {}
+
+    /**
+     * Reads the file that a setting names; empty if it names none.
+     *
+     * @throws com.typesafe.config.ConfigException if there is no usable token in it
+     */
+    static Optional<AdminToken> read(Section section, String key) {
+        return section.optionalPath(key).map(file -> token(section, key, file));
+    }
+
+    private static AdminToken token(Section section, String key, Path file) {
+        String token;
+        try {
+            if (Files.size(file) > LENGTH_MAX) {
+                throw section.bad(
+                        key,
+                        "must name a file with a token and nothing else; " + file + " has " + Files.size(file)
+                                + " bytes, more than " + LENGTH_MAX);
+            }
+            token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        } catch (IOException e) {
+            throw section.unavailable(key, "must name a file with a token; " + why(file, e));
+        }
+        if (!FORM.matcher(token).matches() || token.length() < LENGTH_MIN) {
+            throw section.unavailable(
+                    key,
+                    "must name a file with a token of at least " + LENGTH_MIN
+                            + " letters, digits or any of -._~+/ in one line; " + file
+                            + (token.isEmpty() ? " is empty" : " holds something else or less")
+                            + ". 'openssl rand -hex 32' makes a token");
+        }
+        return AdminToken.of(token);
+    }
+
+    private static String why(Path file, IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return file.toAbsolutePath() + " does not exist; write one, for example with 'openssl rand -hex 32'";
+        }
+        if (e instanceof AccessDeniedException) {
+            return "the user that runs the node may not read " + file.toAbsolutePath() + "; permit it";
+        }
+        return file.toAbsolutePath() + " cannot be read: " + e;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.banyan.server.admin.console;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** The files of the console's page and the libraries that it uses, from the class path. They hold nothing of the node. */
+public final class ConsoleFiles extends AllDirectives {
+    private static final String DIRECTORY = "dev/banyan/server/admin/console/";
+    private static final ContentType HTML = ContentTypes.TEXT_HTML_UTF8;
+    private static final ContentType CSS = MediaTypes.TEXT_CSS.toContentType(HttpCharsets.UTF_8);
+    private static final ContentType SCRIPT = MediaTypes.APPLICATION_JAVASCRIPT.toContentType(HttpCharsets.UTF_8);
+
+    /** What the page may load and do: only what comes from here, and no script or style within the page itself. */
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+            + " img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final List<HttpHeader> HEADERS = List.of(
+            RawHeader.create("Content-Security-Policy", POLICY),
+            RawHeader.create("X-Content-Type-Options", "nosniff"),
+            RawHeader.create("X-Frame-Options", "DENY"),
+            RawHeader.create("Referrer-Policy", "no-referrer"),
+            RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
+            RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
+            // A node of another version may be there the next time.
+            RawHeader.create("Cache-Control", "no-cache"));
+
+    private static final List<String> SCRIPTS = List.of(
+            "chart",
+            "console",
+            "dom",
+            "format",
+            "group",
+            "layout",
+            "node",
+            "place",
+            "reports",
+            "send",
+            "transfers",
+            "tree",
+            "words");
+
+    private static final List<String> LIBRARIES = List.of("d3-hierarchy.min.js", "uPlot.esm.js", "uPlot.min.css");
+
+    private final Map<String, Entry> files = new LinkedHashMap<>();
+
+    private record Entry(String resource, ContentType type) {}
+
+    public ConsoleFiles() {
+        files.put("index.html", new Entry(DIRECTORY + "index.html", HTML));
+        files.put("console.css", new Entry(DIRECTORY + "console.css", CSS));
+        files.put("icon.svg", new Entry(DIRECTORY + "icon.svg", MediaTypes.IMAGE_SVG_XML.toContentType()));
+        SCRIPTS.forEach(name -> files.put(name + ".js", new Entry(DIRECTORY + name + ".js", SCRIPT)));
+        library("d3-hierarchy", "dist/d3-hierarchy.min.js", SCRIPT);
+        library("uplot", "dist/uPlot.esm.js", SCRIPT);
+        library("uplot", "dist/uPlot.min.css", CSS);
+    }
+
+    /** Nothing where the library is not on the class path, as in an application that starts such a node itself. */
+    private void library(String name, String file, ContentType type) {
+        version(name)
+                .ifPresent(version -> files.put(
+                        file.substring(file.lastIndexOf('/') + 1),
+                        new Entry("META-INF/resources/webjars/" + name + "/" + version + "/" + file, type)));
+    }
+
+    private static Optional<String> version(String library) {
+        String about = "META-INF/maven/org.webjars.npm/" + library + "/pom.properties";
+        try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(about)) {
+            if (in == null) {
+                return Optional.empty();
+            }
+            Properties properties = new Properties();
+            properties.load(in);
+            return Optional.ofNullable(properties.getProperty("version"));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the page cannot work, since the class path has not all that it uses. */
+    public boolean lacksLibraries() {
+        return !files.keySet().containsAll(LIBRARIES);
+    }
+
+    /** A file of the page; rejected if there is none of that name. */
+    public Route file(String name) {
+        Entry entry = files.get(name);
+        return entry == null
+                ? reject()
+                : respondWithHeaders(HEADERS, () -> getFromResource(entry.resource(), entry.type()));
+    }
+}

@@ -1,0 +1,82 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.AnswersReport;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan ask}: a question to all members of a running node's group. */
+@Command(
+        name = "ask",
+        description = {
+            "Asks all members of a running node's group, and prints what they answer.",
+            "'banyan answer' or an application answers at each member. Members that fail or do not answer are named on stderr. The exit"
+                    + " code is 0 if at least one member answers."
+        })
+public final class AskCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "What kind of question it is.")
+    private String topic = "";
+
+    @Parameters(index = "1", paramLabel = "TEXT", defaultValue = "", description = "The question; may be missing.")
+    private String text = "";
+
+    @Option(
+            names = "--within",
+            paramLabel = "TIME",
+            defaultValue = "1s",
+            converter = DurationConverter.class,
+            description = "Wait so long for answers, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
+    private Duration within = Duration.ZERO;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    AskCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        AdminClient client = node.client();
+        AnswersReport report = client.ask(topic, text, within, targets.members(console, client));
+        if (json) {
+            console.printJson(report);
+        } else {
+            report.answers().forEach((member, answer) -> console.print(member + ": " + answer.strip()));
+        }
+        report.failures().forEach((member, cause) -> console.note("banyan: failed on " + member + ": " + cause));
+        List<String> without = report.without().stream()
+                .filter(member -> !report.failures().containsKey(member))
+                .toList();
+        if (!without.isEmpty()) {
+            console.note("banyan: no answer from " + String.join(", ", without));
+        }
+        if (!report.silent().isEmpty()) {
+            console.note(
+                    "banyan: no answer within " + within.toMillis() + " ms: " + String.join(", ", report.silent()));
+        }
+        if (report.answers().isEmpty()) {
+            throw new CommandFailedException("no member has answered" + advice(report));
+        }
+    }
+
+    private String advice(AnswersReport report) {
+        if (!report.failures().isEmpty()) {
+            return " successfully";
+        }
+        return report.silent().isEmpty()
+                ? "; run 'banyan answer " + ShellWord.of(topic) + " -- COMMAND' on each member that should respond"
+                : " in time; raise --within";
+    }
+}

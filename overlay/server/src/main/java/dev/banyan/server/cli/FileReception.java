@@ -1,0 +1,242 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.TransferStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Takes one file with a node that has just started: the newest that is on offer when it comes, or else the first that is sent; only
+ * files of one name count, if that is wanted. What else arrives meanwhile stays in the node's own directory. Used once, by one thread.
+ */
+final class FileReception {
+    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    /** Longer than the cluster takes to let a node in. */
+    private static final Duration ADMISSION = Duration.ofSeconds(30);
+    /** What is on offer is told at once by the parent. */
+    private static final Duration OFFERS = Duration.ofMillis(200);
+
+    private final Console console;
+    private final Overlay node;
+    private final Wanted wanted;
+    private final Path staging;
+    private final CompletableFuture<String> signal;
+    private final long startNanos = System.nanoTime();
+
+    /**
+     * What is waited for.
+     *
+     * @param group in which it is sent
+     * @param fileName under which it is sent; empty for any
+     * @param directory where it shall be
+     * @param timeout from the start of the node until it is there
+     */
+    record Wanted(String group, Optional<String> fileName, Path directory, Duration timeout) {}
+
+    /**
+     * A file that arrived.
+     *
+     * @param transfer names the transfer
+     * @param source the node that sent it
+     * @param path where it is
+     * @param bytes its size
+     * @param seconds from the start of the node until it was there
+     */
+    record Arrived(String transfer, String source, String path, long bytes, double seconds) {}
+
+    /**
+     * @param staging where the node stores what it receives; on the file system of the wanted directory
+     * @param signal completes with the name of a signal that ends the wait
+     */
+    FileReception(Console console, Overlay node, Wanted wanted, Path staging, CompletableFuture<String> signal) {
+        this.console = console;
+        this.node = node;
+        this.wanted = wanted;
+        this.staging = staging;
+        this.signal = signal;
+    }
+
+    /**
+     * Joins the group and waits for the file.
+     *
+     * @throws CommandFailedException if the time is over, a signal came, or the file cannot be had
+     */
+    Arrived take() {
+        Group group = join(wanted.group());
+        requireAdmission();
+        pause(OFFERS);
+        TransferStatus first = first(group);
+        try (Progress progress = console.steadyProgress("receiving " + first.fileName(), first.fileBytes(), "")) {
+            TransferStatus status = first;
+            while (status.state() != TransferStatus.State.COMPLETE) {
+                requireHope(status);
+                show(status, progress);
+                requireTime(() -> first.fileName() + " has not arrived whole");
+                pause(LOOK_EVERY);
+                status = find(group, first.id()).orElse(status);
+            }
+            show(status, progress);
+            return new Arrived(
+                    first.id(),
+                    first.source(),
+                    moved(first.fileName()).toString(),
+                    status.fileBytes(),
+                    (System.nanoTime() - startNanos) / 1e9);
+        }
+    }
+
+    /** How far a stream is nobody knows before its end. */
+    private static void show(TransferStatus status, Progress progress) {
+        if (status.growing()) {
+            progress.remark(Format.bytes(status.verifiedBytes()) + " so far");
+        } else {
+            progress.remark("");
+            progress.total(status.fileBytes());
+            progress.reached(status.verifiedBytes());
+        }
+    }
+
+    private Path moved(String fileName) {
+        Path target = wanted.directory().resolve(fileName);
+        if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandFailedException("the directory " + fileName + " has arrived, and something else is at "
+                    + target + " (--into); move it away, and receive it again");
+        }
+        try {
+            // A directory is there as a link to its version.
+            return Files.move(staging.resolve(fileName).toRealPath(), target, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot move " + fileName + " to " + target + " (--into): " + e, e);
+        }
+    }
+
+    /** A node that nobody takes in is the root of a tree of its own, where nobody will ever send anything. */
+    private void requireAdmission() {
+        long deadline = System.nanoTime() + Math.min(remainingNanos(), ADMISSION.toNanos());
+        while (true) {
+            ClusterView view = node.cluster().toCompletableFuture().join();
+            if (view.state() == ClusterView.State.MEMBER && view.members().size() > 1) {
+                return;
+            }
+            view.obstacle().ifPresent(obstacle -> {
+                throw new CommandFailedException("cannot join the cluster: " + obstacle);
+            });
+            if (System.nanoTime() >= deadline) {
+                throw new CommandFailedException("none of " + view.seeds() + " (--seed) has taken this node into a"
+                        + " cluster: check that a node runs there, that it reaches this one at " + node.controlAddress()
+                        + " (--host), that --cluster is its cluster, and that the seed is written exactly as that node"
+                        + " advertises itself ('banyan status' there shows it)");
+            }
+            pause(LOOK_EVERY);
+        }
+    }
+
+    private Group join(String name) {
+        try {
+            CompletableFuture<Group> joined = node.join(name).toCompletableFuture();
+            CompletableFuture.anyOf(joined, signal).get(remainingNanos(), TimeUnit.NANOSECONDS);
+            requireNoSignal();
+            return joined.join();
+        } catch (TimeoutException e) {
+            throw timeIsOver(
+                    "no place in the tree of group " + name,
+                    "check --seed and --cluster: 'banyan status' at a node of the cluster shows both");
+        } catch (ExecutionException e) {
+            throw new CommandFailedException("cannot join group " + name + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    private TransferStatus first(Group group) {
+        boolean told = false;
+        while (true) {
+            Optional<TransferStatus> first = group.transfers().stream()
+                    .filter(FileReception::isNews)
+                    .filter(t -> wanted.fileName().map(t.fileName()::equals).orElse(true))
+                    .reduce((older, newer) -> newer);
+            if (first.isPresent()) {
+                return first.get();
+            }
+            Optional<String> elsewhere = elsewhere();
+            if (!told && elsewhere.isPresent()) {
+                told = true;
+                console.note("banyan: " + elsewhere.get() + "; waits for a file all the same");
+            }
+            requireTime(() -> "nobody has sent " + wanted.fileName().orElse("a file") + " to group " + group.name()
+                    + elsewhere.map(groups -> " (" + groups + ")").orElse(""));
+            pause(LOOK_EVERY);
+        }
+    }
+
+    /** That the name of the group may be wrong: the members that this node has asked are all in other ones. */
+    private Optional<String> elsewhere() {
+        List<String> groups = node.cluster().toCompletableFuture().join().otherGroups();
+        return groups.isEmpty() || groups.contains(wanted.group())
+                ? Optional.empty()
+                : Optional.of("no other member is known in group " + wanted.group() + ", but in "
+                        + String.join(", ", groups) + ": check the name of the group");
+    }
+
+    /** What was over before this node came is none of its business. */
+    private static boolean isNews(TransferStatus status) {
+        return status.state() != TransferStatus.State.ENDED || status.verifiedBytes() > 0;
+    }
+
+    private static Optional<TransferStatus> find(Group group, String id) {
+        return group.transfers().stream().filter(t -> t.id().equals(id)).findFirst();
+    }
+
+    private static void requireHope(TransferStatus status) {
+        if (status.state() == TransferStatus.State.FAILED) {
+            throw new CommandFailedException(status.fileName() + " from " + status.source() + " cannot be stored: "
+                    + status.detail() + "; have it sent again");
+        }
+        if (status.state() == TransferStatus.State.ENDED) {
+            throw new CommandFailedException(status.source() + " has ended the transfer of " + status.fileName()
+                    + " before it was here whole"
+                    + (status.detail().isEmpty() ? "" : ": " + status.detail()) + "; have it sent again");
+        }
+    }
+
+    private void pause(Duration time) {
+        Waiting.pause(time);
+        requireNoSignal();
+    }
+
+    private void requireNoSignal() {
+        if (signal.isDone()) {
+            throw new CommandFailedException(
+                    "stopped by " + signal.join() + " before the file was here", ExitCode.ofSignal(signal.join()));
+        }
+    }
+
+    private void requireTime(Supplier<String> what) {
+        if (remainingNanos() <= 0) {
+            throw timeIsOver(what.get(), "give it more time");
+        }
+    }
+
+    private CommandFailedException timeIsOver(String what, String advice) {
+        return new CommandFailedException(
+                what + " within " + Format.seconds(wanted.timeout().toMillis() / 1e3) + " (--timeout); " + advice);
+    }
+
+    private long remainingNanos() {
+        return wanted.timeout().toNanos() - (System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,269 @@
+package dev.banyan.server.cli;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.origin.Origin;
+import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.server.admin.SendReport;
+import dev.banyan.tree.config.BitRate;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code banyan get}: a running node brings what a server has, once for its whole group. */
+@Command(
+        name = "get",
+        description = {
+            "Download a file once for the whole group.",
+            "Members that request the same content receive it from each other. An interrupted download resumes, also when the"
+                    + " command is repeated. Without a running node, the file is downloaded directly. Logins in ~/.netrc are used."
+        })
+public final class GetCommand implements Runnable {
+    private static final String STDOUT = "-";
+
+    private final Console console;
+    private final OutputStream stdout;
+    /** Runs where a signal ends this process while a node fetches. */
+    private final Thread farewell;
+
+    private final Map<String, String> environment;
+    /** Created only if the command downloads from the origin itself. */
+    private @Nullable Origin origin;
+
+    @Parameters(paramLabel = "URL", description = "What to fetch: http:// or https://.")
+    private String url = "";
+
+    @Option(
+            names = {"-o", "-O", "--output"},
+            paramLabel = "FILE",
+            description =
+                    "Where it goes; '-' is stdout (default: the last part of the URL, here). The file appears when all"
+                            + " of it is there and right; one of that name is replaced.")
+    private @Nullable String output;
+
+    @Option(
+            names = "--digest",
+            paramLabel = "sha256:HEX",
+            description = "What the file must have. It is also found in the group if others fetched it from elsewhere.")
+    private @Nullable String digest;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "'NAME: VALUE'",
+            description = "A header for that server alone, such as a token; as often as needed.")
+    private List<String> headers = List.of();
+
+    @Option(
+            names = "--limit",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description =
+                    "What each node may send of the file to others: bits per second, or such as 64kbit or 40mbit.")
+    private @Nullable BitRate limit;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "2h",
+            converter = DurationConverter.class,
+            description = "Give up after so long, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
+    private Duration timeout = Duration.ZERO;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(names = "--no-origin", description = "Take only what members of the group have; do not have it fetched.")
+    private boolean noOrigin;
+
+    @Option(names = "--no-progress", description = "Show no progress.")
+    private boolean noProgress;
+
+    @Option(names = "--json", description = "Print one JSON object: where the file is, its size, and who brought it.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    /**
+     * What came.
+     *
+     * @param file where it is; null for stdout
+     * @param from STORE, GROUP or ORIGIN; UNDECIDED where the node did not know yet when it began
+     */
+    record Got(@Nullable String file, long bytes, double seconds, String from) {}
+
+    GetCommand(Console console) {
+        // Not System.out, which keeps to itself what cannot be written.
+        this(console, new FileOutputStream(FileDescriptor.out), System.getenv());
+    }
+
+    /** With another stdout and environment than those of this process. */
+    GetCommand(Console console, OutputStream stdout, Map<String, String> environment) {
+        this.environment = environment;
+        this.console = console;
+        this.stdout = stdout;
+        this.farewell = new Thread(() -> console.note("banyan: the node goes on fetching it; 'banyan transfers"
+                + node.typed() + "' shows it, and 'banyan transfers cancel' ends it"));
+    }
+
+    @Override
+    public void run() {
+        URI uri = checked(() -> Origin.requireUri(url));
+        FetchOptions options = checked(() -> new FetchOptions(
+                RequestHeaders.parse(headers),
+                Optional.ofNullable(digest),
+                noOrigin,
+                limit == null ? 0 : limit.bitsPerSecond()));
+        boolean piped = STDOUT.equals(output);
+        if (piped && json) {
+            throw new ParameterException(
+                    spec.commandLine(), "--json prints to stdout, where -o - sends the file; choose one");
+        }
+        if (piped && targets.isGiven()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--to or --where prints its result to stdout, where -o - sends the file; choose one");
+        }
+        Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
+        try (ContentTarget target =
+                piped ? ContentTarget.stdout(stdout, options.digest()) : ContentTarget.file(file, options.digest())) {
+            withinTimeout(() -> get(uri, options, target, piped ? null : file));
+        } finally {
+            forgetFarewell();
+        }
+    }
+
+    /** Reads from sockets cannot be interrupted, so the work runs on a thread that can be left behind. */
+    private void withinTimeout(Runnable work) {
+        FutureTask<Boolean> task = new FutureTask<>(work, true);
+        Thread thread = new Thread(task, "banyan-get");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new CommandFailedException(
+                    "the download did not finish within " + Format.seconds(timeout.toMillis() / 1e3)
+                            + " (--timeout); if a node runs, repeating the command continues it",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    /** @param file null for stdout */
+    private void get(URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
+        long startNanos = System.nanoTime();
+        Netrc netrc = Netrc.read(console, environment);
+        // First, so that the recipients receive it during the download.
+        Optional<SendReport> preload = !targets.isGiven()
+                ? Optional.empty()
+                : Optional.of(PreloadCommand.begin(
+                        console,
+                        node.client(),
+                        uri,
+                        netrc.addLogin(uri, options),
+                        targets.others(console, node.client()),
+                        0));
+        Function<String, ContentSource> direct = reason -> direct(uri, options, netrc, reason);
+        String from;
+        try {
+            from = new GetDownload(console, HttpUrl.of(uri).toString(), target, direct, !noProgress, timeout)
+                    .run(firstSource(uri, options, netrc));
+        } finally {
+            forgetFarewell();
+            Optional.ofNullable(origin).ifPresent(Origin::close);
+        }
+        target.finish();
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        if (file != null && json) {
+            console.printJson(new Got(file.toAbsolutePath().normalize().toString(), target.bytes(), seconds, from));
+        } else if (file != null) {
+            console.print(file.toString());
+        }
+        preload.ifPresent(begun ->
+                new SentReport(console, new JvmSignals(), node, SendWait.FOR_ALL, json).follow(node.client(), begun));
+    }
+
+    /** It came, or cannot be had: there is nothing to say when the process ends. */
+    private void forgetFarewell() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(farewell);
+        } catch (IllegalStateException e) {
+            // The process ends already, and says it.
+        }
+    }
+
+    private <T> T checked(Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private String lastPart(URI uri) {
+        String last = HttpUrl.of(uri).lastSegment();
+        if (!PipedFile.isName(last)) {
+            throw new ParameterException(
+                    spec.commandLine(), "the URL does not end with the name of a file; say where it goes: -o FILE");
+        }
+        return last;
+    }
+
+    private ContentSource firstSource(URI uri, FetchOptions options, Netrc netrc) {
+        String reason;
+        try {
+            AdminClient client = node.client();
+            if (client.answers()) {
+                Runtime.getRuntime().addShutdownHook(farewell);
+                return new NodeSource(console, client, uri, options, netrc);
+            }
+            reason = "no node answers at " + client.address();
+        } catch (ConfigException | CommandFailedException e) {
+            reason = "no node was found: " + e.getMessage();
+        }
+        return direct(uri, options, netrc, reason);
+    }
+
+    private ContentSource direct(URI uri, FetchOptions options, Netrc netrc, String reason) {
+        if (noOrigin) {
+            throw new CommandFailedException(
+                    "the group cannot supply it, and --no-origin forbids a download: " + reason);
+        }
+        forgetFarewell();
+        console.note("banyan: downloading directly from the origin: " + reason);
+        Origin client = Origin.of(node.originSettingsOrDefaults(), netrc::login);
+        origin = client;
+        return new OriginSource(client, Origin.request(uri, options));
+    }
+}

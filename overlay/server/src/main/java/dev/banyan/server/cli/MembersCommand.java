@@ -1,0 +1,59 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.MemberLine;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan members}: who is in a running node's group. */
+@Command(
+        name = "members",
+        description = {
+            "Prints the members of a running node's group, with their addresses, how long their nodes run, the round trip between the node"
+                    + " and each, and their labels. Round trips with ~ are estimated from coordinates, the others measured.",
+            "A node has labels by its configuration: banyan.labels { role = web }. 'banyan send --to role=web' names all that have one."
+        })
+public final class MembersCommand implements Runnable {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print one JSON array.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    MembersCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        List<MemberLine> members = node.client().members();
+        if (json) {
+            console.printJson(members);
+            return;
+        }
+        Table table = new Table()
+                .name("member")
+                .text("address", 1)
+                .figure("runs for", 1)
+                .figure("round trip", 1)
+                .name("labels");
+        members.forEach(member -> table.row(List.of(
+                member.name(),
+                member.address(),
+                Format.longTime(member.runsSeconds()),
+                roundTrip(member),
+                member.labels().entrySet().stream()
+                        .map(label -> label.getKey() + "=" + label.getValue())
+                        .collect(Collectors.joining(" ")))));
+        table.lines(console.resultColumns()).forEach(console::print);
+    }
+
+    private static String roundTrip(MemberLine member) {
+        Double millis = member.rttMillis();
+        return millis == null ? "-" : (member.rttEstimated() ? "~" : "") + Format.millis(millis);
+    }
+}

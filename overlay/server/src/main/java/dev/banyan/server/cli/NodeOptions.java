@@ -1,0 +1,85 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.origin.ContentStore;
+import dev.banyan.overlay.origin.OriginSettings;
+import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.tree.config.Section;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The options of a command that asks a running node; they hold as well before and after the name of a command below it. */
+final class NodeOptions {
+    /** For picocli: what the launcher of a package says, or else the first node of those to try Banyan with. */
+    static final String DEFAULT = "${sys:banyan.node:-conf/node-1.conf}";
+
+    @Option(
+            names = "--node",
+            paramLabel = "CONFIG",
+            defaultValue = DEFAULT,
+            scope = ScopeType.INHERIT,
+            description =
+                    "The configuration of the node that is asked; its directories are seen from the working directory"
+                            + " (default: ${DEFAULT-VALUE}).")
+    private Path config = Path.of("");
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            scope = ScopeType.INHERIT,
+            description =
+                    "A setting over those of CONFIG; as often as needed. Give those that the node was started with.")
+    private List<String> overrides = new ArrayList<>();
+
+    /** These options as another command for the same node needs them, with a space before each. */
+    String typed() {
+        StringBuilder typed = new StringBuilder();
+        if (!config.equals(Path.of(System.getProperty("banyan.node", "conf/node-1.conf")))) {
+            typed.append(" --node ").append(ShellWord.of(config));
+        }
+        overrides.forEach(override -> typed.append(" --set ").append(ShellWord.of(override)));
+        return typed.toString();
+    }
+
+    /**
+     * The node's settings as at its start.
+     *
+     * @throws com.typesafe.config.ConfigException if the configuration cannot be read
+     */
+    OverlaySettings settings() {
+        return NodeConfig.load(config, overrides);
+    }
+
+    /** How this machine pulls images, as the node's settings say. */
+    MirrorSettings mirror() {
+        return MirrorSettings.from(Section.at(settings().config(), "banyan").section("mirror"));
+    }
+
+    /** What the node keeps of what it fetched; empty if nothing. */
+    Optional<ContentStore> store() {
+        OriginSettings settings = originSettings();
+        return settings.directory().map(directory -> new ContentStore(directory, settings.bytesMax()));
+    }
+
+    /** As {@link #originSettings}; without a configuration file, the defaults. */
+    OriginSettings originSettingsOrDefaults() {
+        return Files.isReadable(config) ? originSettings() : OriginSettings.defaults();
+    }
+
+    /** The node's download settings, with the proxy and CA variables of this process. */
+    OriginSettings originSettings() {
+        Section banyan = Section.at(settings().config(), "banyan");
+        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"));
+    }
+
+    /** @throws com.typesafe.config.ConfigException if the configuration cannot be read */
+    AdminClient client() {
+        return new AdminClient(NodeAddress.find(config, overrides));
+    }
+}

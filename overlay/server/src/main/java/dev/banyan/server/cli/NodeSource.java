@@ -1,0 +1,87 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.origin.NotSharedException;
+import dev.banyan.server.admin.FetchHeaders;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Reads content through a running node, which shares the download with its group. */
+final class NodeSource implements ContentSource {
+    private record ErrorBody(String error) {}
+
+    private final Console console;
+    private final AdminClient client;
+    private final URI uri;
+    private final FetchOptions options;
+    private final Netrc netrc;
+    private final String requestId = UUID.randomUUID().toString();
+    private boolean toldOfBypass;
+
+    NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc) {
+        this.console = console;
+        this.client = client;
+        this.uri = uri;
+        this.options = netrc.addLogin(uri, options);
+        this.netrc = netrc;
+    }
+
+    /** Whether the node still runs. */
+    boolean answers() {
+        return client.answers();
+    }
+
+    /** @throws NotSharedException if the command must download it from the origin itself */
+    @Override
+    public Opened open(long position) throws IOException {
+        PlainHttp.Stream answer = client.fetch(uri, options, position, requestId);
+        if (answer.status() != HttpURLConnection.HTTP_OK) {
+            throw failure(answer, position);
+        }
+        Optional<String> bypass = header(answer, FetchHeaders.BYPASS);
+        if (bypass.isPresent() && !toldOfBypass) {
+            toldOfBypass = true;
+            console.note("banyan: this download is not shared with other members: " + bypass.get());
+        }
+        return new Opened(
+                answer.body(),
+                Long.parseLong(header(answer, FetchHeaders.BYTES).orElse("-1")),
+                header(answer, FetchHeaders.FROM).orElse("UNDECIDED"),
+                header(answer, FetchHeaders.VERSION).orElse(""));
+    }
+
+    private IOException failure(PlainHttp.Stream answer, long position) throws IOException {
+        String body = new String(answer.body().readAllBytes(), StandardCharsets.UTF_8);
+        String origin = header(answer, FetchHeaders.ORIGIN).orElse("");
+        Optional<String> loginHost = header(answer, FetchHeaders.LOGIN_HOST)
+                .filter(host -> netrc.login(host).isPresent());
+        if (loginHost.isPresent()) {
+            return new NotSharedException("it redirects to " + loginHost.get()
+                    + ", whose login is in a netrc file that the node does not read");
+        }
+        if (answer.status() == HttpURLConnection.HTTP_LENGTH_REQUIRED) {
+            return new NotSharedException(Json.read(body, ErrorBody.class).error());
+        }
+        // The content has become shorter than what was received.
+        boolean isBeyondEnd = position > 0 && answer.status() == HttpURLConnection.HTTP_BAD_REQUEST;
+        if (isBeyondEnd || origin.equals(FetchHeaders.CHANGED)) {
+            return new Changed();
+        }
+        if (answer.status() == HttpURLConnection.HTTP_BAD_GATEWAY && !origin.equals(FetchHeaders.TIMEOUT)) {
+            return new Outage(
+                    Json.read(body, ErrorBody.class).error(),
+                    origin.matches("\\d+"),
+                    header(answer, "Retry-After").map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));
+        }
+        throw client.refused(answer.status(), body);
+    }
+
+    private static Optional<String> header(PlainHttp.Stream answer, String name) {
+        return Optional.ofNullable(answer.headers().apply(name));
+    }
+}

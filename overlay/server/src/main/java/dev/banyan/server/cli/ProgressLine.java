@@ -1,0 +1,68 @@
+package dev.banyan.server.cli;
+
+import java.io.PrintStream;
+import me.tongfei.progressbar.ConsoleProgressBarConsumer;
+import me.tongfei.progressbar.ProgressBar;
+import me.tongfei.progressbar.ProgressBarBuilder;
+
+/** Progress in the last line of a terminal. */
+final class ProgressLine implements Progress {
+    private static final int UPDATE_MILLIS = 200;
+
+    private final ProgressBar bar;
+    private final Line line;
+    private final Runnable closed;
+
+    /** The library ends its line only if the bar was drawn before it is closed; then somebody else has to. */
+    private static final class Line extends ConsoleProgressBarConsumer {
+        private volatile boolean ended;
+
+        Line(PrintStream terminal, int columns) {
+            super(terminal, columns);
+        }
+
+        @Override
+        public void close() {
+            if (!ended) {
+                ended = true;
+                super.close();
+            }
+        }
+    }
+
+    ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable closed) {
+        this.closed = closed;
+        line = new Line(terminal, columns - 1);
+        bar = new ProgressBarBuilder()
+                .setTaskName(task)
+                .setInitialMax(total)
+                .setRenderer(text)
+                .setUpdateIntervalMillis(UPDATE_MILLIS)
+                // Else what is reached while the line is being drawn would not be seen before the next step.
+                .continuousUpdate()
+                .setConsumer(line)
+                .build();
+    }
+
+    @Override
+    public void reached(long bytes) {
+        bar.stepTo(bytes);
+    }
+
+    @Override
+    public void total(long bytes) {
+        bar.maxHint(bytes);
+    }
+
+    @Override
+    public void remark(String words) {
+        bar.setExtraMessage(words);
+    }
+
+    @Override
+    public void close() {
+        bar.close();
+        line.close();
+        closed.run();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.banyan.server.cli;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import me.tongfei.progressbar.ProgressBarRenderer;
+import me.tongfei.progressbar.ProgressState;
+
+/**
+ * One line that tells how far something is. Where the terminal is narrow, whole parts are left out, the least important first; the bar takes what
+ * is left.
+ */
+final class ProgressText implements ProgressBarRenderer {
+    private static final int BAR_MIN = 12;
+    private static final int BAR_MAX = 32;
+
+    private final LongFunction<String> amount;
+
+    /**
+     * A part of the line.
+     *
+     * @param rank the lowest are there first
+     */
+    private record Part(String text, int rank) {}
+
+    /** @param amount writes an amount with its unit */
+    ProgressText(LongFunction<String> amount) {
+        this.amount = amount;
+    }
+
+    @Override
+    public String render(ProgressState state, int width) {
+        String line = line(
+                state.getTaskName(),
+                state.getCurrent(),
+                state.getMax(),
+                state.getElapsedAfterStart(),
+                state.getExtraMessage().strip(),
+                width);
+        // What the line before left behind it.
+        return line + " ".repeat(Math.max(0, width - line.length()));
+    }
+
+    /** @param remark a few words, such as how many are through; may be empty */
+    String line(String task, long done, long total, Duration elapsed, String remark, int width) {
+        String share = Format.share(done, total);
+        double seconds = elapsed.toMillis() / 1e3;
+        boolean moving = done > 0 && seconds > 0;
+        List<Part> parts = List.of(
+                new Part(amount.apply(done) + " of " + amount.apply(total), 4),
+                new Part(moving ? amount.apply(Math.round(done / seconds)) + "/s" : "", 3),
+                new Part(moving && done < total ? left(seconds * (total - done) / done) : "", 2),
+                new Part(remark, 1));
+        String name = Wrapping.name(task, width - length(share) - length(remark));
+        int room = width - name.length() - length(share);
+        Set<Part> shown = new HashSet<>();
+        for (Part part : parts.stream()
+                .filter(part -> !part.text().isEmpty())
+                .sorted(Comparator.comparingInt(Part::rank))
+                .toList()) {
+            if (length(part.text()) > room) {
+                break;
+            }
+            shown.add(part);
+            room -= length(part.text());
+        }
+        return name + " " + share + bar(done, total, room)
+                + parts.stream()
+                        .filter(shown::contains)
+                        .map(part -> "  " + part.text())
+                        .collect(Collectors.joining());
+    }
+
+    /** With the gap before it. */
+    private static int length(String text) {
+        return text.isEmpty() ? 0 : text.length() + 2;
+    }
+
+    private static String left(double seconds) {
+        return Format.longTime(Math.ceil(seconds)).replace(".0 s", " s") + " left";
+    }
+
+    private static String bar(long done, long total, int room) {
+        if (room < BAR_MIN) {
+            return "";
+        }
+        int inside = Math.min(room, BAR_MAX) - 3;
+        int full = done >= total ? inside : (int) (inside * (double) done / total);
+        return " [" + "=".repeat(full) + " ".repeat(inside - full) + "]";
+    }
+}

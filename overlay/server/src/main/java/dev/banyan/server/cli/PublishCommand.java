@@ -1,0 +1,161 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.PublishReport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan publish}: publishes on a topic of a running node's group. */
+@Command(
+        name = "publish",
+        description = {
+            "Publishes a message, or each line of stdin, on a topic of a running node's group.",
+            "Takes lines as fast as the slowest subscriber that is waited for. Messages are numbered from 1 with each run."
+        })
+public final class PublishCommand implements Runnable {
+    private final Console console;
+    private final InputStream stdin;
+
+    /** When a message counts as done. */
+    enum Acknowledgement {
+        /** When it is on its way. */
+        sent,
+        /** When every subscribed member has it. */
+        all
+    }
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "MESSAGE",
+            description = "One message to publish; without it, or with '-', each line of stdin is a message.")
+    private @Nullable String message;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Publish this file as one message instead of the lines of stdin.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--ack",
+            paramLabel = "WHAT",
+            defaultValue = "sent",
+            description =
+                    "sent: a message is done when it is on its way; all: when every subscribed member has it, and a line is"
+                            + " printed for each (default: ${DEFAULT-VALUE}).")
+    private Acknowledgement ack = Acknowledgement.sent;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(names = "--json", description = "With --ack all: print one JSON object per message.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    PublishCommand(Console console) {
+        this(console, System.in);
+    }
+
+    /** @param stdin in place of that of this process */
+    PublishCommand(Console console, InputStream stdin) {
+        this.console = console;
+        this.stdin = new Stdin(stdin);
+    }
+
+    @Override
+    public void run() {
+        Path path = file;
+        if (path != null && message != null) {
+            throw new CommandFailedException("give either MESSAGE or --file, not both", ExitCode.USAGE);
+        }
+        if (path != null && !Files.isReadable(path)) {
+            throw new CommandFailedException(
+                    "cannot read " + path + " (--file): there is no such file, or it is not readable");
+        }
+        AdminClient client = node.client();
+        // Prints the current matches. The node gets the options as typed, so that it follows later changes.
+        targets.members(console, client);
+        List<String> to = targets.to();
+        long published = MessageSocket.send(
+                client,
+                TopicPath.of(topic, "publish"),
+                "ack=" + ack.name() + (to.isEmpty() ? "" : "&to=" + TopicPath.encoded(String.join(",", to)))
+                        + targets.where()
+                                .map(where -> "&where=" + TopicPath.encoded(where.toString()))
+                                .orElse(""),
+                path == null ? typed() : whole(path),
+                this::published,
+                "publishing ended");
+        console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
+    }
+
+    private MessageSocket.Messages typed() {
+        String text = message;
+        return text == null || text.equals("-")
+                ? Lines.of(stdin)
+                : to -> to.accept(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static MessageSocket.Messages whole(Path path) {
+        return to -> {
+            if (Files.size(path) > MessageSocket.MESSAGE_BYTES_MAX) {
+                throw new IOException(path + " is longer than a message can be; send it as a file");
+            }
+            to.accept(Files.readAllBytes(path));
+        };
+    }
+
+    /** The number of messages when it is known how many the node has published in all. */
+    private @Nullable Long published(String json) throws IOException {
+        PublishReport said = Json.read(json, PublishReport.class);
+        if (said.receipts() != null) {
+            show(said.receipts());
+        }
+        if (said.error() != null) {
+            throw new IOException(said.error());
+        }
+        return said.published();
+    }
+
+    private void show(List<PublishReport.OfMessage> receipts) {
+        receipts.forEach(receipt -> {
+            if (json) {
+                console.printJson(receipt);
+            } else {
+                console.print(text(receipt));
+            }
+        });
+    }
+
+    private static String text(PublishReport.OfMessage receipt) {
+        StringBuilder text = new StringBuilder()
+                .append(receipt.number())
+                .append(": ")
+                .append(receipt.members())
+                .append(receipt.members() == 1 ? " member has it" : " members have it");
+        receipt.departed()
+                .forEach(gone -> text.append(", not ")
+                        .append(gone.member())
+                        .append(" (")
+                        .append(gone.cause())
+                        .append(')'));
+        if (receipt.rootChanged()) {
+            text.append(", the root of the tree has changed meanwhile");
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.SendReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Waits until members have said what they lack of something that is not sent, and prints it. Used by one thread. */
+final class RehearsalReport {
+    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+
+    private final Console console;
+    private final boolean json;
+
+    /** @param json whether the result is printed as an object */
+    RehearsalReport(Console console, boolean json) {
+        this.console = console;
+        this.json = json;
+    }
+
+    /** @throws CommandFailedException if a member would not get it */
+    void follow(AdminClient client, SendReport begun) {
+        begun.notes().forEach(note -> console.note("banyan: " + note));
+        SendWatch stall = new SendWatch();
+        SendReport report = begun;
+        while (!report.done()) {
+            stall.look(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            Waiting.pause(LOOK_EVERY);
+            report = client.sent(begun.id());
+        }
+        if (json) {
+            console.printJson(report);
+        } else if (report.rehearsal() != null) {
+            print(report, report.rehearsal());
+        }
+        require(report);
+    }
+
+    private void print(SendReport report, SendReport.Rehearsal rehearsal) {
+        String time = rehearsal.seconds() == null
+                ? "how long that takes is not known before something was sent"
+                : "about " + Format.longTime(Math.ceil(rehearsal.seconds())).replace(".0 s", " s");
+        console.print(report.fileName() + ", " + Format.bytes(report.fileBytes()) + ": "
+                + Format.count(rehearsal.lacking().size(), "member", "members") + " would get it; " + time);
+        List<List<String>> rows = new ArrayList<>();
+        rehearsal
+                .lacking()
+                .forEach(lack -> rows.add(List.of(
+                        lack.member(), lack.bytes() == 0 ? "has it" : "lacks " + Format.bytes(lack.bytes()), "")));
+        rehearsal
+                .older()
+                .forEach(member -> rows.add(List.of(
+                        member,
+                        "OLDER",
+                        "it cannot say what it lacks, or is behind a member that is too old; upgrade them")));
+        report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
+        Columns.lines(Columns.left(3), rows).forEach(line -> console.print("  " + line));
+    }
+
+    private static void require(SendReport report) {
+        if (report.error() != null) {
+            throw new CommandFailedException("the node could not read " + report.fileName() + ": " + report.error());
+        }
+        if (report.members() == 0) {
+            throw new CommandFailedException("nobody would get " + report.fileName()
+                    + ": the node knows no other member of its group; 'banyan status' shows whom it knows");
+        }
+        if (!report.missing().isEmpty()) {
+            throw new CommandFailedException(report.fileName() + " would not arrive at "
+                    + report.missing().size() + " of " + report.members() + " members");
+        }
+    }
+}

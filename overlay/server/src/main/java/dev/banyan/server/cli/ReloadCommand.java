@@ -1,0 +1,59 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.ReloadReport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan reload}: a running node reads its configuration again. */
+@Command(
+        name = "reload",
+        description = {
+            "Has a running node read its configuration and its certificates again, and says what holds from now on and what needs a"
+                    + " restart.",
+            "Limits, labels, certificates and the log level change while the node runs. If the configuration has a mistake, nothing"
+                    + " changes."
+        })
+public final class ReloadCommand implements Runnable {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    ReloadCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        ReloadReport report = node.client().reload();
+        if (json) {
+            console.printJson(report);
+            return;
+        }
+        report.changed()
+                .forEach(change -> console.print(
+                        "holds now: " + change.setting() + " = " + shown(change.to()) + was(change.from(), "was ")));
+        report.needRestart()
+                .forEach(change -> console.print("needs a restart: " + change.setting() + " = " + shown(change.to())
+                        + was(change.from(), "runs with ")));
+        if (report.changed().isEmpty() && report.needRestart().isEmpty()) {
+            console.print("no setting has changed");
+        }
+        if (report.certificate() != null) {
+            console.print("certificates were read again: " + StatusText.validity(report.certificate()));
+        }
+    }
+
+    private static String shown(@Nullable String value) {
+        return value == null ? "nothing" : value.isEmpty() ? "\"\"" : value;
+    }
+
+    private static String was(@Nullable String value, String how) {
+        return value == null ? "" : " (" + how + shown(value) + ")";
+    }
+}

@@ -1,0 +1,64 @@
+package dev.banyan.server.cli;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan rollback}: members go back to a version of a directory that they keep. */
+@Command(
+        name = "rollback",
+        description = {
+            "Roll a directory back to its previous version.",
+            "Undoes the latest release that a selected member runs. Each member verifies its copy, switches to it and runs its hook;"
+                    + " a member that lacks the version downloads it from another. 'banyan releases NAME' lists the versions."
+        })
+public final class RollbackCommand implements Runnable {
+    private final Console console;
+    private final Signals signals;
+
+    @Parameters(paramLabel = "NAME", description = "The name of the directory at the members.")
+    private String name = "";
+
+    @Option(
+            names = "--version-id",
+            paramLabel = "DIGITS",
+            description =
+                    "Switch to this version, older or newer: its leading digits, as 'banyan releases' prints them.")
+    private @Nullable String version;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "WHAT",
+            defaultValue = "all",
+            converter = SendWait.Converter.class,
+            description = "For whom to wait: all, a number of members, or none (default: ${DEFAULT-VALUE}).")
+    private SendWait wait = new SendWait(0);
+
+    @Option(names = "--json", description = "Print one JSON object: how it stands at the end.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    RollbackCommand(Console console) {
+        this(console, new JvmSignals());
+    }
+
+    RollbackCommand(Console console, Signals signals) {
+        this.console = console;
+        this.signals = signals;
+    }
+
+    @Override
+    public void run() {
+        AdminClient client = node.client();
+        new SentReport(console, signals, node, wait, json)
+                .follow(client, client.rollback(name, Optional.ofNullable(version), targets.members(console, client)));
+    }
+}

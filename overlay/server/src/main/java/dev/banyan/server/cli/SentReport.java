@@ -1,0 +1,204 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.SendReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/** Follows what a node sends for a command, and tells how it ends. Used by one thread. */
+final class SentReport {
+    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    /** Larger files do not go out with their announcement, whatever banyan.bulk.inline-limit is. */
+    private static final int ANNOUNCED_BYTES_MAX = 32 << 10;
+
+    /** Members that an error names. */
+    private static final int FAILURES_MAX = 5;
+
+    /** Outcomes of members that still get the file if they return. */
+    private static final List<String> AWAY = List.of("GONE", "LEFT");
+
+    private final Console console;
+    private final Signals signals;
+    private final NodeOptions node;
+    private final SendWait wait;
+    private final boolean json;
+
+    /**
+     * @param wait for how many members
+     * @param json whether the result is printed as an object
+     */
+    SentReport(Console console, Signals signals, NodeOptions node, SendWait wait, boolean json) {
+        this.console = console;
+        this.signals = signals;
+        this.node = node;
+        this.wait = wait;
+        this.json = json;
+    }
+
+    /**
+     * Waits, and prints the result.
+     *
+     * @throws CommandFailedException if fewer members have it than it waits for
+     */
+    void follow(AdminClient client, SendReport begun) {
+        if (begun.rollbackVersion() != null) {
+            String line = begun.fileName() + ": rolling back to version " + shortVersion(begun);
+            if (json || wait.isForNobody()) {
+                console.note("banyan: " + line);
+            } else {
+                console.print(line);
+            }
+        }
+        begun.notes().forEach(note -> console.note("banyan: " + note));
+        SendReport report = wait.isForNobody() ? begun : watch(client, begun);
+        if (json) {
+            console.printJson(report);
+        } else if (wait.isForNobody()) {
+            console.print(report.id());
+        } else {
+            printResult(report);
+        }
+        if (wait.isForAll()) {
+            requireAll(report);
+        } else if (!wait.isForNobody()) {
+            requireSome(report);
+        }
+    }
+
+    private static String shortVersion(SendReport rollback) {
+        return String.valueOf(rollback.rollbackVersion()).substring(0, ReleasesCommand.SHOWN_DIGITS);
+    }
+
+    /** A plain second rollback would go back one more version. */
+    private static String retry(SendReport rollback) {
+        return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
+                + "'";
+    }
+
+    private SendReport watch(AdminClient client, SendReport begun) {
+        AtomicInteger signal = new AtomicInteger();
+        Thread waiting = Thread.currentThread();
+        signals.redirect(new FirstSignal(signals, System::nanoTime, (signalName, number) -> {
+            signal.set(number);
+            waiting.interrupt();
+        }));
+        try (Progress progress = begun.rollbackVersion() != null
+                ? bytes -> {}
+                : console.steadyProgress("sending", begun.fileBytes(), "to each")) {
+            try {
+                return watch(client, begun, progress);
+            } finally {
+                // Else the progress line would not wait until it is drawn for the last time.
+                Thread.interrupted();
+            }
+        } catch (CommandFailedException e) {
+            if (signal.get() == 0) {
+                throw e;
+            }
+            throw new CommandFailedException(
+                    "the transfer goes on; 'banyan transfers cancel " + begun.id() + node.typed() + "' ends it",
+                    ExitCode.ofSignal(signal.get()));
+        }
+    }
+
+    private SendReport watch(AdminClient client, SendReport begun, Progress progress) {
+        SendWatch stall = new SendWatch();
+        SendReport report = begun;
+        long shown = 0;
+        while (true) {
+            progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
+            shown = Math.max(shown, bytesEach(report));
+            progress.reached(shown);
+            if (wait.isOver(report)) {
+                return report;
+            }
+            stall.look(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            Waiting.pause(LOOK_EVERY);
+            report = client.sent(begun.id());
+        }
+    }
+
+    private static String hooks(SendReport report) {
+        return report.hooks() == null
+                ? ""
+                : ", hook worked at " + report.hooks().worked() + " of " + report.withHook();
+    }
+
+    /** What a receiver that is alive has, on average. */
+    private static long bytesEach(SendReport report) {
+        int alive = report.members() - report.failed();
+        return alive <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / alive);
+    }
+
+    private void printResult(SendReport report) {
+        String line = report.fileName() + ": " + report.verified() + " of " + report.members() + " verified"
+                + hooks(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
+        boolean enough = complete(report) && report.through() == report.members() || report.through() >= wait.members();
+        console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
+        if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
+            console.note("banyan: nothing had to be sent: the members had this content already");
+        }
+        List<List<String>> rows = new ArrayList<>();
+        report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
+        if (report.hooks() != null) {
+            report.hooks().failures().forEach(f -> rows.add(List.of(f.member(), "HOOK", HookText.of(f.hook()))));
+        }
+        Columns.lines(Columns.left(3), rows).forEach(missing -> console.print("  " + missing));
+    }
+
+    private static boolean complete(SendReport report) {
+        return report.error() == null && report.members() > 0 && report.verified() == report.members();
+    }
+
+    private void requireSome(SendReport report) {
+        if (report.through() < wait.members()) {
+            requireAll(report);
+            throw new CommandFailedException(report.fileName() + " is at " + report.verified()
+                    + " members, which are all" + " there are; " + wait.members() + " were waited for");
+        }
+    }
+
+    private static void requireHooks(SendReport report) {
+        if (report.through() == report.members() || report.hooks() == null) {
+            return;
+        }
+        String where = report.hooks().failures().stream()
+                .limit(FAILURES_MAX)
+                .map(f -> f.member() + " (" + HookText.of(f.hook()) + ")")
+                .collect(Collectors.joining(", "));
+        int more = report.hooks().failures().size() - FAILURES_MAX;
+        throw new CommandFailedException("the hook for " + report.fileName() + " has not worked at " + where
+                + (more > 0 ? " and " + more + " more" : "")
+                + (report.rollbackVersion() == null
+                        ? "; send it again to run it there once more"
+                        : "; to run it again, use " + retry(report)
+                                + " with the same members, on a node that hook-from names"));
+    }
+
+    private static void requireAll(SendReport report) {
+        if (report.error() != null) {
+            throw new CommandFailedException("the node could not send " + report.fileName() + ": " + report.error());
+        }
+        if (report.members() == 0) {
+            throw new CommandFailedException("nobody has received " + report.fileName()
+                    + ": the node knows no other member of its group; 'banyan" + " status' shows whom it knows");
+        }
+        int missing = report.members() - report.verified();
+        if (missing > 0 && report.rollbackVersion() != null) {
+            throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
+                    + " of " + report.members() + " members; to repeat it, use " + retry(report)
+                    + " with the same members");
+        }
+        if (missing > 0) {
+            boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
+            throw new CommandFailedException(
+                    report.fileName() + " is missing at " + missing + " of " + report.members() + " members"
+                            + (mayReturn
+                                    ? "; those that come back soon (banyan.bulk.keep at the node) get it all the same"
+                                    : ""));
+        }
+        requireHooks(report);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.server.cli;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The stdin of a command, which says in its failures what to do about them. */
+final class Stdin extends FilterInputStream {
+    Stdin(InputStream in) {
+        super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+        try {
+            return super.read();
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        try {
+            return super.read(into, offset, length);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static IOException unreadable(IOException e) {
+        return new IOException(
+                "cannot read stdin (" + e.getMessage()
+                        + "); where it is closed, as in some daemons and cron jobs, name a file",
+                e);
+    }
+}

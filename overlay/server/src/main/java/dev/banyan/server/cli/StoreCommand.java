@@ -1,0 +1,181 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.overlay.origin.ContentStore;
+import dev.banyan.overlay.origin.ContentStore.Item;
+import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.origin.core.SharingRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan store}: what a node keeps of web servers and registries. The node need not run. */
+@Command(
+        name = "store",
+        description = {
+            "Shows and checks what a node keeps of web servers and registries (banyan.origin.directory). The node need not run.",
+            "What was not used for longest goes by itself when there is no room (banyan.origin.limit)."
+        })
+public final class StoreCommand {
+    private final Console console;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    /**
+     * What the store has, for programs.
+     *
+     * @param content its digest, or its address with its length and version
+     * @param usedSecondsAgo since somebody last used it
+     */
+    record Kept(String name, String content, long bytes, boolean whole, long usedSecondsAgo) {}
+
+    StoreCommand(Console console) {
+        this.console = console;
+    }
+
+    private ContentStore store() {
+        return node.store()
+                .orElseThrow(() -> new CommandFailedException(
+                        "this node keeps nothing: neither banyan.origin.directory nor banyan.state-directory is set"));
+    }
+
+    /** Prints what is there. */
+    @Command(name = "list", description = "Prints what is there; what was used last comes last.")
+    void list(@Option(names = "--json", description = "Print one JSON array.") boolean json) {
+        Instant now = Instant.now();
+        List<Item> items = items(store());
+        if (json) {
+            console.printJson(items.stream()
+                    .map(item -> new Kept(item.name(), item.key(), item.bytes(), item.whole(), age(item, now)))
+                    .toList());
+            return;
+        }
+        Table table = new Table()
+                .name("name")
+                .figure("size", 0)
+                .text("", 0)
+                .figure("used", 1)
+                .name("content");
+        items.forEach(item -> table.row(List.of(
+                item.name().isEmpty() ? item.path().getFileName().toString() : item.name(),
+                Format.bytes(item.bytes()),
+                item.whole() ? "" : "unfinished",
+                Format.longTime(age(item, now)) + " ago",
+                item.key().equals(item.name()) ? "" : item.key())));
+        if (items.isEmpty()) {
+            console.print("nothing is kept");
+        } else {
+            table.lines(console.resultColumns()).forEach(console::print);
+        }
+    }
+
+    private static long age(Item item, Instant now) {
+        return Math.max(0, Duration.between(item.used(), now).toSeconds());
+    }
+
+    /** Reads all content with a digest, and removes what has another one. */
+    @Command(
+            name = "verify",
+            description = "Verify cached files against their digests and delete corrupt ones. Fails if there were any.")
+    void verify() {
+        ContentStore store = store();
+        int right = 0;
+        List<Item> wrong = new ArrayList<>();
+        List<Item> items = items(store);
+        for (Item item : items) {
+            ContentStore.Check check = check(store, item);
+            if (check == ContentStore.Check.RIGHT) {
+                right++;
+            } else if (check == ContentStore.Check.WRONG) {
+                wrong.add(item);
+                remove(store, item);
+                console.print("removed, as it is damaged: " + item.key());
+            }
+        }
+        int unknown = items.size() - right - wrong.size();
+        console.print(right + " right, " + wrong.size() + " damaged, " + unknown + " without a digest to check");
+        if (!wrong.isEmpty()) {
+            throw new CommandFailedException("some of what was kept was damaged; check the disk");
+        }
+    }
+
+    private static ContentStore.Check check(ContentStore store, Item item) {
+        try {
+            return store.check(item);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot read " + item.path() + ": " + e, e);
+        }
+    }
+
+    private static void remove(ContentStore store, Item item) {
+        if (!store.remove(item)) {
+            throw new CommandFailedException("cannot remove " + item.path() + "; the log says why");
+        }
+    }
+
+    /** Removes some content. */
+    @Command(name = "remove", description = "Removes content, also while the node runs.")
+    void remove(
+            @Parameters(
+                            paramLabel = "WHAT",
+                            arity = "1..*",
+                            description = "A name or digest from 'banyan store list', or a URL.")
+                    List<String> what) {
+        ContentStore store = store();
+        List<Item> items = items(store);
+        SharingRules rules = node.originSettings().http().sharing();
+        for (String typed : what) {
+            Optional<HttpUrl> url = urlOf(typed);
+            String text = url.map(HttpUrl::toString).orElse(typed);
+            String key =
+                    url.filter(any -> !typed.contains("?#")).map(rules::address).orElse(typed);
+            List<Item> meant = items.stream()
+                    .filter(item -> isMeant(item, key) || item.key().equals(rules.upgradeKey(typed)))
+                    .toList();
+            if (meant.isEmpty()) {
+                throw new CommandFailedException("nothing that is kept is called '" + text + "'; 'banyan store list"
+                        + node.typed() + "' prints what there is");
+            }
+            for (Item item : meant) {
+                remove(store, item);
+                console.print("removed " + text + ", " + Format.bytes(item.bytes()));
+            }
+        }
+    }
+
+    private static Optional<HttpUrl> urlOf(String text) {
+        try {
+            return Optional.of(HttpUrl.parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The entries, with the keys that a node gives them when it upgrades the cache: those of earlier releases can hold secrets. */
+    private List<Item> items(ContentStore store) {
+        SharingRules rules = node.originSettings().http().sharing();
+        return store.items().stream()
+                .map(item -> new Item(
+                        item.path(),
+                        rules.upgradeKey(item.key()),
+                        item.name(),
+                        item.bytes(),
+                        item.used(),
+                        item.whole()))
+                .toList();
+    }
+
+    private static boolean isMeant(Item item, String text) {
+        return item.name().equals(text)
+                || item.key().equals(text)
+                || item.key().startsWith(text + " ")
+                || item.path().getFileName().toString().equals(text);
+    }
+}

@@ -1,0 +1,135 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.TopicLine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Locale;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code banyan subscribe}: prints what is published on a topic of a running node's group. */
+@Command(
+        name = "subscribe",
+        description = {
+            "Prints what is published on a topic of a running node's group, a line per message, until it is interrupted.",
+            "Per publisher, messages come in order and none twice; where some are missing, stderr says so."
+                    + " What is no UTF-8 is printed in base64.",
+            "With --json the first line is {\"type\":\"ready\"}: nothing that is published from then on is missed. With --json --count 1"
+                    + " stdout gets the message alone, and stderr that line."
+        })
+public final class SubscribeCommand implements Runnable {
+    private static final long ENDLESS = Long.MAX_VALUE;
+
+    private final Console console;
+
+    /** What becomes of a reader that is too slow. */
+    enum Slow {
+        /** It loses messages. */
+        demote,
+        /** All wait for it. */
+        block,
+        /** It is ended. */
+        disconnect
+    }
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Option(
+            names = "--from",
+            paramLabel = "START",
+            defaultValue = "latest",
+            description =
+                    "latest: what is published from now on; earliest: all that is still kept; N: message N of each"
+                            + " publisher and what follows (default: ${DEFAULT-VALUE}).")
+    private String from = "latest";
+
+    @Option(
+            names = "--slow",
+            paramLabel = "WHAT",
+            defaultValue = "demote",
+            description =
+                    "When this is read too slowly, demote: messages may be missing; block: all publishers and subscribers"
+                            + " wait; disconnect: end (default: ${DEFAULT-VALUE}).")
+    private Slow slow = Slow.demote;
+
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description = "End after N messages, 1 and more; fails if the node leaves its group before.")
+    private long count = ENDLESS;
+
+    @Option(names = "--json", description = "Print one JSON object per line, also for gaps and ends of publishers.")
+    private boolean json;
+
+    /** Messages that are still to come. */
+    private long left;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    SubscribeCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        String start = from.toLowerCase(Locale.ROOT);
+        if (!start.matches("latest|earliest|[1-9][0-9]{0,17}")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--from must be latest, earliest or a number from 1, was '" + from + "'");
+        }
+        if (count < 1) {
+            throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
+        }
+        AdminClient client = node.client();
+        InputStream answer = client.stream(TopicPath.of(topic, "messages"), "from=" + start + "&slow=" + slow.name());
+        left = count;
+        boolean ended = client.readLines(answer, "the subscription", line -> {
+            left -= show(line);
+            return left > 0 && !console.outFailed();
+        });
+        if (!ended) {
+            return;
+        }
+        String why = "the subscription has ended, because the node leaves its group";
+        if (count != ENDLESS) {
+            throw new CommandFailedException(why + "; " + (count - left) + " of " + count + " messages came (--count)");
+        }
+        console.note("banyan: " + why);
+    }
+
+    /** @return the messages in it */
+    private int show(String line) throws IOException {
+        TopicLine said = Json.read(line, TopicLine.class);
+        if (TopicLine.ERROR.equals(said.type())) {
+            throw new CommandFailedException("the subscription to " + topic + " has ended: " + said.error());
+        }
+        boolean message = TopicLine.MESSAGE.equals(said.type());
+        if (json && !message && count == 1) {
+            console.note(line);
+        } else if (json) {
+            console.print(line);
+        } else if (message) {
+            console.print(said.value() != null ? said.value() : Objects.requireNonNullElse(said.base64(), ""));
+        } else if (TopicLine.READY.equals(said.type())) {
+            console.note("banyan: subscribed to " + topic);
+        } else if (TopicLine.GAP.equals(said.type())) {
+            console.note("banyan: messages " + said.from() + " to " + said.to() + " of " + said.publisher()
+                    + " are missing (" + said.cause() + ")");
+        } else if (TopicLine.ENDED.equals(said.type())) {
+            console.note("banyan: " + said.publisher() + " says no more (" + said.cause() + ")");
+        }
+        return message ? 1 : 0;
+    }
+}

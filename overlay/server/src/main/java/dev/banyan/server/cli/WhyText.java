@@ -1,0 +1,65 @@
+package dev.banyan.server.cli;
+
+import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.WhyReport;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Why a member has its place in the tree, for people. */
+final class WhyText {
+    private WhyText() {}
+
+    /** @param width most characters of a line */
+    static List<String> of(WhyReport report, JournalText journal, int width) {
+        JournalEntry change = report.change();
+        if (change == null) {
+            return List.of(report.member() + " has no place in the tree yet");
+        }
+        List<String> lines = new ArrayList<>(Wrapping.lines(
+                report.member() + " " + place(change) + " since " + journal.time(change.at()), width, 2));
+        String reason = JournalText.reason(change);
+        if (!reason.isEmpty()) {
+            lines.addAll(Wrapping.lines("because " + reason, width, 2));
+        }
+        if (change.reason() != null && change.to() != null) {
+            lines.addAll(options(change.to(), change, change.reason()).lines(width));
+        }
+        return lines;
+    }
+
+    private static String place(JournalEntry change) {
+        if (change.kind().equals("ORPHANED")) {
+            return "looks for a parent";
+        }
+        return change.to() == null ? "is the root" : "is below " + change.to();
+    }
+
+    private static Table options(String parent, JournalEntry change, JournalEntry.Reason reason) {
+        Table table = new Table()
+                .name("")
+                .figure("round trip", 0)
+                .figure("from the root", 1)
+                .figure("cost", 1)
+                .text("", 0);
+        table.row(List.of(
+                parent,
+                millis(change.rttMillis()),
+                millis(change.delayToRootMillis()),
+                millis(reason.costMillis()),
+                "the parent"));
+        reason.turnedDown()
+                .forEach(o -> table.row(List.of(
+                        o.member(),
+                        millis(o.rttMillis()),
+                        millis(o.delayToRootMillis()),
+                        millis(o.costMillis()),
+                        o.detail())));
+        return table;
+    }
+
+    /** A round trip of 0 is not known. */
+    private static String millis(@Nullable Double millis) {
+        return millis == null || millis == 0 ? "-" : Format.millis(millis);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.server.admin.TreeReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
+final class LostMembers {
+    private static final Duration KEEP = Duration.ofHours(24);
+    private static final int KEPT_MAX = 1000;
+    private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
+
+    /** Cluster members that have been in the group: it drops a member as soon as that is unreachable. */
+    private final Set<String> inGroup = new HashSet<>();
+    /** Oldest first. */
+    private final Map<String, Instant> lostSince = new LinkedHashMap<>();
+
+    /** Takes the present members of the cluster, and the names of those in the group. */
+    synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
+        inGroup.addAll(group);
+        inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
+        cluster.stream()
+                .filter(member -> !member.reachable() && !LEAVING.contains(member.status()))
+                .map(ClusterView.Member::name)
+                .filter(inGroup::contains)
+                .forEach(name -> lostSince.putIfAbsent(name, now));
+        // Last: a restarted node is listed twice until its old incarnation is removed.
+        cluster.stream()
+                .filter(member -> member.reachable() && !member.status().equals("Down"))
+                .forEach(member -> lostSince.remove(member.name()));
+        lostSince.values().removeIf(since -> since.plus(KEEP).isBefore(now));
+        while (lostSince.size() > KEPT_MAX) {
+            lostSince.remove(lostSince.keySet().iterator().next());
+        }
+    }
+
+    /** By name. */
+    synchronized List<TreeReport.Lost> all() {
+        return lostSince.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .map(lost -> new TreeReport.Lost(
+                        lost.getKey(),
+                        lost.getValue().truncatedTo(ChronoUnit.SECONDS).toString()))
+                .toList();
+    }
+}

@@ -1,0 +1,451 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.Topic;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TreeSurvey;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.Health;
+import dev.banyan.server.admin.HookLine;
+import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.ReloadReport;
+import dev.banyan.server.admin.SendReport;
+import dev.banyan.server.admin.TopicReport;
+import dev.banyan.server.admin.TransferMembers;
+import dev.banyan.server.admin.TransferReport;
+import dev.banyan.server.admin.TreeReport;
+import dev.banyan.server.admin.WhyReport;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the admin interface of a standalone node asks and orders, answered by the node. Any thread. */
+final class NodeAdmin implements AdminBackend {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAdmin.class);
+    private static final int WATCH_SECONDS = 2;
+
+    private final OverlayNode node;
+    private final GroupMember group;
+    private final Supplier<ReloadReport> reload;
+    private final SentFiles sent;
+    private final LostMembers lost = new LostMembers();
+
+    /** @param reload reads the configuration again; may block */
+    NodeAdmin(OverlayNode node, GroupMember group, Supplier<ReloadReport> reload) {
+        this.node = node;
+        this.group = group;
+        this.reload = reload;
+        this.sent = new SentFiles(
+                node.name(), group, node.settings().group().directory().endedMax());
+        watchMembers();
+    }
+
+    /** The cluster forgets a dead member after banyan.membership.down-after, whether or not a console was open to see it. */
+    private void watchMembers() {
+        if (!node.ended().toCompletableFuture().isDone()) {
+            node.cluster().whenComplete((cluster, failure) -> {
+                if (cluster != null) {
+                    lost.observe(
+                            Instant.now(),
+                            cluster.members(),
+                            group.members().stream().map(MemberInfo::name).toList());
+                }
+                CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS)
+                        .execute(this::watchMembers);
+            });
+        }
+    }
+
+    @Override
+    public CompletionStage<NodeStatus> status() {
+        return node.report().status(group);
+    }
+
+    @Override
+    public CompletionStage<TreeReport> tree() {
+        return group.survey().thenApply(this::tree);
+    }
+
+    private TreeReport tree(TreeSurvey survey) {
+        Map<String, TreeSurvey.Member> members = new TreeMap<>();
+        survey.members().forEach(member -> members.put(member.name(), member));
+        List<TreeReport.Node> nodes = new ArrayList<>();
+        survey.members().forEach(member -> nodes.add(nodeOf(member, depth(member, members))));
+        nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
+                .thenComparing(TreeReport.Node::depth)
+                .thenComparing(TreeReport.Node::name));
+        List<TreeReport.Lost> gone = lost.all().stream()
+                .filter(member -> !members.containsKey(member.name()))
+                .toList();
+        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
+    }
+
+    /** Steps up to a node without a parent that says it is attached; -1 if there is no way. */
+    private static int depth(TreeSurvey.Member member, Map<String, TreeSurvey.Member> members) {
+        TreeSurvey.Member at = member;
+        for (int depth = 0; depth <= members.size(); depth++) {
+            if (at.parent().isEmpty()) {
+                return at.attached() ? depth : -1;
+            }
+            at = members.get(at.parent().get());
+            if (at == null) {
+                return -1;
+            }
+        }
+        return -1;
+    }
+
+    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth) {
+        List<TreeReport.Link> links = member.neighbours().stream()
+                .map(n -> new TreeReport.Link(
+                        n.name(),
+                        n.child() ? "CHILD" : "PARENT",
+                        JsonNumbers.millis(n.rtt()),
+                        n.bytesSent(),
+                        n.bytesReceived()))
+                .toList();
+        return new TreeReport.Node(
+                member.name(),
+                member.parent().orElse(null),
+                member.neighbours().stream()
+                        .filter(TreeSurvey.Neighbour::child)
+                        .map(TreeSurvey.Neighbour::name)
+                        .toList(),
+                depth,
+                member.neighbours().stream()
+                        .filter(n -> !n.child())
+                        .findFirst()
+                        .map(n -> JsonNumbers.millis(n.rtt()))
+                        .orElse(0.0),
+                member.attached(),
+                JsonNumbers.orNull(member.coordinateErrorP50()),
+                member.fanOut(),
+                links);
+    }
+
+    @Override
+    public Optional<CompletionStage<WhyReport>> why(String member) {
+        return group.why(member)
+                .map(change -> change.thenApply(last ->
+                        new WhyReport(member, last.flatMap(JournalLines::of).orElse(null))));
+    }
+
+    @Override
+    public NodeLimits limits() {
+        return node.limits();
+    }
+
+    @Override
+    public NodeLimits limits(UnaryOperator<NodeLimits> change) {
+        return node.changeLimits(change);
+    }
+
+    @Override
+    public List<TransferReport> transfers() {
+        return group.transfers().stream().map(NodeAdmin::transfer).toList();
+    }
+
+    private static TransferReport transfer(TransferStatus t) {
+        return new TransferReport(
+                t.id(),
+                t.source(),
+                t.fileName(),
+                t.fileBytes(),
+                t.verifiedBytes(),
+                t.resumedBytes(),
+                t.state().name(),
+                t.bytesReceived(),
+                t.duplicateBytes(),
+                t.rejectedChunks(),
+                t.bytesSent(),
+                t.limitBitsPerSecond(),
+                t.links(),
+                JsonNumbers.millis(t.longestStall()),
+                t.detail(),
+                t.outcome().map(Enum::name).orElse(null),
+                t.receivers()
+                        .map(r -> new TransferReport.Receivers(
+                                r.members(),
+                                r.verified(),
+                                r.failed(),
+                                r.verifiedBytes(),
+                                r.hooks().running(),
+                                r.hooks().failed()))
+                        .orElse(null),
+                t.isDirectory(),
+                t.growing(),
+                // The table of a directory that is sent is never empty.
+                t.isDirectory() && t.fileBytes() == 0,
+                t.hook().map(HookLine::of).orElse(null));
+    }
+
+    @Override
+    public Optional<TransferMembers> members(String id) {
+        TransferId transfer = TransferId.parse(id);
+        return group.transfer(transfer)
+                .map(status -> new TransferMembers(
+                        transfer(status),
+                        status.source().equals(node.name())
+                                ? group.receivers(transfer).stream()
+                                        .map(r -> new TransferMembers.Member(
+                                                r.member(),
+                                                r.state().name(),
+                                                r.verifiedBytes(),
+                                                r.detail(),
+                                                r.hook().map(HookLine::of).orElse(null)))
+                                        .toList()
+                                : List.of(self(status))));
+    }
+
+    private TransferMembers.Member self(TransferStatus status) {
+        String state = status.outcome()
+                .map(outcome -> outcome == TransferStatus.Outcome.COMPLETE ? "VERIFIED" : outcome.name())
+                .orElse("RECEIVING");
+        return new TransferMembers.Member(
+                node.name(),
+                state,
+                status.verifiedBytes(),
+                status.detail(),
+                status.hook().map(HookLine::of).orElse(null));
+    }
+
+    @Override
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        return sent.remember(
+                group.sendWithWarnings(file, name, options),
+                file.toString(),
+                name.orElse(String.valueOf(file.getFileName())),
+                options);
+    }
+
+    @Override
+    public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
+        return Flow.<ByteString>create()
+                .prefixAndTail(0)
+                .mapAsync(
+                        1,
+                        all -> group.send(
+                                        fileName,
+                                        all.second(),
+                                        options,
+                                        begun -> sent.remember(begun, "content that is handed over", fileName, options))
+                                .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
+    }
+
+    @Override
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
+        return group.releases(directory);
+    }
+
+    @Override
+    public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
+        return group.rollback(directory, version, options)
+                .thenApply(transfer ->
+                        sent.remember(transfer, "the order to go back with " + directory, directory, options));
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+        return group.fetch(uri, options);
+    }
+
+    @Override
+    public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
+        return (members == 0 ? CompletableFuture.completedFuture(to) : toAny(to, members))
+                .thenCompose(chosen -> group.preload(uri, options, chosen))
+                .thenApply(transfer -> {
+                    String name = group.transfer(TransferId.parse(transfer.id()))
+                            .map(TransferStatus::fileName)
+                            .orElse(String.valueOf(uri.getHost()));
+                    return sent.remember(transfer, name + " of " + uri.getHost(), name, to);
+                });
+    }
+
+    private CompletionStage<SendOptions> toAny(SendOptions to, int members) {
+        return group.survey().thenApply(survey -> {
+            // A member that is too busy to answer can take content all the same.
+            List<String> others = new ArrayList<>(survey.silent());
+            survey.members().forEach(member -> others.add(member.name()));
+            others.remove(node.name());
+            if (others.isEmpty()) {
+                throw new OverlayException("this node knows no other member of its group");
+            }
+            if (!to.receivers().isEmpty()) {
+                others.retainAll(group.resolve(to.receivers()));
+            }
+            if (others.isEmpty()) {
+                return to; // Only this node matches; the transfer is refused with that cause.
+            }
+            Collections.shuffle(others);
+            return to.withReceivers(others.subList(0, Math.min(members, others.size())));
+        });
+    }
+
+    @Override
+    public Optional<SendReport> sent(String id) {
+        return sent.report(id);
+    }
+
+    @Override
+    public Optional<SendReport> limit(String id, long bitsPerSecond) {
+        return sent.limit(id, bitsPerSecond);
+    }
+
+    @Override
+    public Optional<SendReport> cancel(String id) {
+        return sent.cancel(id);
+    }
+
+    @Override
+    public List<JournalEntry> journal(int limit) {
+        List<JournalEntry> entries = group.journal().stream()
+                .map(JournalLines::of)
+                .flatMap(Optional::stream)
+                .toList();
+        return entries.subList(Math.max(0, entries.size() - limit), entries.size());
+    }
+
+    @Override
+    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options) {
+        return group.topic(topic, TopicCodec.bytes()).subscribe(options);
+    }
+
+    @Override
+    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options) {
+        Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((materializer, attributes) -> published(open, options))
+                .mapMaterializedValue(opened -> NotUsed.getInstance());
+    }
+
+    private static Flow<byte[], Receipt, NotUsed> published(Topic<byte[]> topic, PublisherOptions options) {
+        try {
+            return topic.publisher(options).flow();
+        } catch (OverlayException e) {
+            return Flow.fromSinkAndSource(Sink.cancelled(), Source.failed(e));
+        }
+    }
+
+    @Override
+    public CompletionStage<List<TopicReport>> topics() {
+        return group.topics()
+                .thenApply(topics -> topics.stream()
+                        .map(t -> new TopicReport(
+                                t.topic(), t.publishers(), t.subscribers(), t.messages(), t.behindBytes()))
+                        .toList());
+    }
+
+    @Override
+    public Set<String> membersWithKnownLabels() {
+        return group.membersWithKnownLabels();
+    }
+
+    @Override
+    public List<MemberInfo> groupMembers() {
+        return group.members();
+    }
+
+    @Override
+    public CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
+        return group.roundTrips();
+    }
+
+    @Override
+    public List<String> tables() {
+        return group.tables();
+    }
+
+    @Override
+    public StateTable<byte[]> state(String table) {
+        return group.state(table, TopicCodec.bytes());
+    }
+
+    @Override
+    public Questions<byte[], byte[]> questions(String topic) {
+        return group.questions(topic, TopicCodec.bytes(), TopicCodec.bytes());
+    }
+
+    @Override
+    public CompletionStage<?> left() {
+        return group.stopped();
+    }
+
+    @Override
+    public int messageBytesMax() {
+        return node.settings().group().topic().messageBytesMax();
+    }
+
+    @Override
+    public CompletionStage<Health> health() {
+        return node.cluster().thenCombine(group.tree(), (cluster, tree) -> {
+            List<String> problems = new ArrayList<>();
+            if (cluster.state() != ClusterView.State.MEMBER) {
+                problems.add("not a member of the cluster: " + cluster.state());
+            }
+            if (!tree.attached()) {
+                problems.add("not attached to the tree of its group");
+            }
+            return new Health(problems.isEmpty(), problems);
+        });
+    }
+
+    /** On a thread of its own: it reads files, and tries certificates out. */
+    @Override
+    public CompletionStage<ReloadReport> reload() {
+        return CompletableFuture.supplyAsync(reload, task -> begin("reload", task));
+    }
+
+    @Override
+    public void leave() {
+        LOG.info("told to leave over the admin interface, as 'banyan leave' does: leaving gracefully");
+        begin("leave", node::close);
+    }
+
+    private void begin(String what, Runnable task) {
+        Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

@@ -1,0 +1,31 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.tree.config.Section;
+
+/** The settings that only a standalone node reads. The library accepts their keys but does not validate their values. */
+public record ServerSettings(AdminSettings admin, MirrorSettings mirror) {
+    /**
+     * Reads {@code banyan.admin} and {@code banyan.mirror}.
+     *
+     * @throws com.typesafe.config.ConfigException for the first invalid setting
+     */
+    public static ServerSettings from(OverlaySettings settings) {
+        Section banyan = Section.at(settings.config(), "banyan");
+        return new ServerSettings(
+                AdminSettings.from(banyan.section("admin")), MirrorSettings.from(banyan.section("mirror")));
+    }
+
+    /**
+     * Validates all settings of a standalone node, its directories and its certificate. Starts and creates nothing.
+     *
+     * @throws com.typesafe.config.ConfigException for the first invalid setting
+     */
+    public static void validate(OverlaySettings settings) {
+        NodeConfig.checkStandalone(settings);
+        from(settings);
+    }
+}

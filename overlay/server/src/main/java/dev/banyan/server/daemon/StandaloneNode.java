@@ -1,0 +1,209 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.OpenTelemetryTracer;
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.admin.AdminFiles;
+import dev.banyan.server.admin.AdminServer;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.console.ConsoleSessions;
+import dev.banyan.server.mirror.MirrorServer;
+import dev.banyan.server.tracing.TraceExport;
+import dev.banyan.server.tracing.TracingSettings;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node that runs for itself: in the group that its settings name, with an admin interface. Any thread. */
+public final class StandaloneNode implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
+    private static final Duration ADMIN_RETRY = Duration.ofSeconds(1);
+
+    private final OverlayNode node;
+    private final GroupMember group;
+    private final AdminSettings adminSettings;
+    private final AdminFiles files;
+    private final AdminToken token;
+    private final ConsoleSessions consoles = new ConsoleSessions();
+    private final NodeAdmin desk;
+    private @Nullable AdminServer admin;
+    private @Nullable MirrorServer mirror;
+    /** As {@link #ended}. */
+    private CompletionStage<Done> ended;
+
+    private StandaloneNode(OverlayNode node, AdminSettings admin, OverlaySettings settings, NodeProcess process) {
+        this.node = node;
+        this.group = node.member(node.settings().mainGroup());
+        this.adminSettings = admin;
+        this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
+        this.token = files.newToken();
+        this.desk = new NodeAdmin(node, group, new Reloading(node, group, process, settings)::reload);
+        this.ended = node.ended();
+    }
+
+    /**
+     * Starts the node and its admin interface; it joins its cluster and its group in the background.
+     *
+     * @param process what the node runs in
+     * @throws com.typesafe.config.ConfigException if a setting is missing or wrong
+     * @throws OverlayException if it cannot start: a port in use, a directory that cannot be written, a second node of the same
+     *     state directory
+     */
+    public static StandaloneNode start(OverlaySettings settings, NodeProcess process) {
+        ServerSettings server = ServerSettings.from(settings);
+        NodeConfig.prepareDirectories(settings);
+        // Before anything else starts: a node that has joined its cluster and cannot stay would be missed there.
+        AdminServer.requireFreePort(server.admin());
+        TracingSettings tracing =
+                TracingSettings.from(Section.at(settings.config(), "banyan").section("tracing"), System.getenv());
+        OverlayNode node = OverlayNode.start(settings.config());
+        try {
+            StandaloneNode standalone = new StandaloneNode(node, server.admin(), settings, process);
+            if (tracing.enabled()) {
+                TraceExport export = TraceExport.start(tracing);
+                standalone.ended = node.ended().whenComplete((done, failure) -> export.close());
+                node.trace(new OpenTelemetryTracer(export.openTelemetry()));
+            }
+            standalone.mirror =
+                    MirrorServer.start(server.mirror(), standalone.group, standalone.group::kept, node.origins());
+            node.followControl(standalone::serveAdmin);
+            standalone.group.onReceived(StandaloneNode::logFile);
+            standalone.group.onTransferEnd(StandaloneNode::logEnd);
+            standalone.group.onEvent(StandaloneNode::logEvent);
+            return standalone;
+        } catch (RuntimeException e) {
+            node.crash();
+            throw e;
+        }
+    }
+
+    /** The same for a node that keeps its settings as long as it runs. */
+    public static StandaloneNode start(OverlaySettings settings) {
+        return start(settings, new NodeProcess() {
+            @Override
+            public OverlaySettings settings() {
+                return settings;
+            }
+
+            @Override
+            public void logLevel(String level) {}
+        });
+    }
+
+    /** The first time a failure ends the start; later, when the control plane was rebuilt, it is tried again. */
+    private synchronized void serveAdmin(ActorSystem<?> system) {
+        if (system.getWhenTerminated().toCompletableFuture().isDone()) {
+            return;
+        }
+        boolean first = admin == null;
+        AdminSettings at = first ? adminSettings : adminSettings.withPort(boundAdminPort());
+        try {
+            AdminServer server = AdminServer.start(system, at, token, consoles, desk)
+                    .toCompletableFuture()
+                    .get(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            files.address(server.address());
+            admin = server;
+        } catch (ExecutionException e) {
+            adminFailed(system, first, e.getCause() instanceof OverlayException known ? known : failure(e.getCause()));
+        } catch (TimeoutException e) {
+            adminFailed(system, first, failure(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static OverlayException failure(@Nullable Throwable cause) {
+        return new OverlayException("the admin interface cannot start: " + cause, cause);
+    }
+
+    private int boundAdminPort() {
+        AdminServer running = admin;
+        return running == null ? adminSettings.port() : running.address().getPort();
+    }
+
+    private void adminFailed(ActorSystem<?> system, boolean first, OverlayException why) {
+        if (first) {
+            throw why;
+        }
+        LOG.warn("{}; trying again in {} ms", why.getMessage(), ADMIN_RETRY.toMillis());
+        CompletableFuture.delayedExecutor(ADMIN_RETRY.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> serveAdmin(system));
+    }
+
+    private static void logFile(ReceivedFile file) {
+        LOG.info("received {} ({} bytes) from {}", file.path(), file.bytes(), file.source());
+    }
+
+    /** A file of others that does not come whole. What the node itself sends is logged by whoever had it sent. */
+    private static void logEnd(TransferStatus transfer) {
+        TransferStatus.Outcome outcome = transfer.outcome().orElseThrow();
+        if (transfer.receivers().isEmpty() && outcome != TransferStatus.Outcome.COMPLETE) {
+            LOG.info(
+                    "{} ({}) from {} has not arrived, {} of {} bytes were here: {}",
+                    transfer.fileName(),
+                    transfer.id(),
+                    transfer.source(),
+                    transfer.verifiedBytes(),
+                    transfer.fileBytes(),
+                    transfer.detail());
+        }
+    }
+
+    /** What concerns this node's own place; members of its subtree come and go without a word. */
+    private static void logEvent(OverlayEvent event) {
+        if (event instanceof OverlayEvent.ParentChanged e) {
+            LOG.info("parent {} -> {} ({})", e.from().orElse("none"), e.to().orElse("none, it is a root"), e.cause());
+        } else if (event instanceof OverlayEvent.Orphaned e) {
+            LOG.info("lost parent {} ({}: {})", e.lostParent(), e.cause(), e.detail());
+        } else if (event instanceof OverlayEvent.ChildAttached e) {
+            LOG.info("child {} attached", e.child());
+        } else if (event instanceof OverlayEvent.ChildDetached e) {
+            LOG.info("child {} detached ({})", e.child(), e.reason());
+        } else if (event instanceof OverlayEvent.ChildSuspected e) {
+            LOG.info(e.suspected() ? "child {} is silent" : "child {} is heard again", e.child());
+        }
+    }
+
+    /** One line: who this is and where it is reached. */
+    public synchronized String summary() {
+        AdminServer running = admin;
+        return "node " + node.name() + " of group " + group.name() + ": control " + node.controlAddress() + ", data "
+                + node.dataAddress()
+                + (running == null
+                        ? ""
+                        : ", admin http://" + running.address().getHostString() + ":"
+                                + running.address().getPort());
+    }
+
+    /** Completes when the node has stopped and its last traces are sent; exceptionally, with the reason, if it had to stop by itself. */
+    public CompletionStage<Done> ended() {
+        return ended;
+    }
+
+    /** Leaves gracefully and stops: children move first, then links close, then the cluster is left. Blocks until it is done;
+     * the admin interface answers until then. */
+    @Override
+    public void close() {
+        if (mirror != null) {
+            mirror.close();
+        }
+        node.close();
+        ended.handle((done, failure) -> done).toCompletableFuture().join();
+    }
+}

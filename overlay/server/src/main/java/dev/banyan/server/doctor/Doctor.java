@@ -1,0 +1,258 @@
+package dev.banyan.server.doctor;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.node.Exposure;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.NodeDirectories;
+import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.node.PekkoConfig;
+import dev.banyan.overlay.security.Expiry;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.daemon.ServerSettings;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Looks for what keeps a node from its work: in its configuration, at its machine and on its way to the others. Changes nothing and joins
+ * nothing; the node may run meanwhile. One use, by one thread.
+ */
+public final class Doctor {
+    /** Below that a node soon cannot write what it has to remember. */
+    private static final long FREE_BYTES_MIN = 100L << 20;
+
+    /** What a node has open besides its connections: libraries, files that come and go, what they wait with. */
+    private static final int OTHER_FILES = 256;
+
+    private final Machine machine;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Doctor(Machine machine) {
+        this.machine = machine;
+    }
+
+    /**
+     * Examines a node. Blocks for up to some ten seconds.
+     *
+     * @param running what the node says of itself; empty if it does not run
+     * @return what there is to say; empty if all is well
+     */
+    public static List<Finding> examine(OverlaySettings settings, Optional<NodeStatus> running) {
+        return examine(settings, running, Machine.THIS);
+    }
+
+    static List<Finding> examine(OverlaySettings asked, Optional<NodeStatus> running, Machine machine) {
+        Doctor doctor = new Doctor(machine);
+        doctor.examineAll(asked, running);
+        return List.copyOf(doctor.findings);
+    }
+
+    private void examineAll(OverlaySettings asked, Optional<NodeStatus> running) {
+        Section banyan = Section.at(asked.config(), "banyan");
+        NodeSettings settings;
+        AdminSettings admin;
+        try {
+            NodeConfig.refuseUnknownKeys(asked.config());
+            settings = NodeSettings.from(Section.at(PekkoConfig.light(asked.config()), "banyan"));
+            admin = ServerSettings.from(asked).admin();
+        } catch (ConfigException e) {
+            problem("configuration", String.valueOf(e.getMessage()));
+            return;
+        }
+        boolean certified = certificate(banyan, settings);
+        boolean hosts = host("banyan.control", settings.control())
+                & host("banyan.link", settings.link().listen());
+        directories(banyan, settings);
+        openFiles(settings, running);
+        boolean free = running.isEmpty() && hosts && ports(settings, admin);
+        running.ifPresent(this::node);
+        if (certified && hosts) {
+            findings.addAll(new ClusterCheck(asked, settings, running, machine).look(free));
+        }
+    }
+
+    private void problem(String check, String text) {
+        findings.add(new Finding(check, true, text));
+    }
+
+    /** Whether other nodes would take it. */
+    private boolean certificate(Section banyan, NodeSettings settings) {
+        Section security = banyan.section("security");
+        String renew = "; renew it: 'banyan ca issue " + settings.name() + " --replace', or ask whoever made it";
+        try {
+            Optional<Expiry> expiry = Expiry.of(security);
+            if (expiry.isPresent() && !expiry.get().at().isAfter(machine.now())) {
+                problem(
+                        "certificate",
+                        "the certificate of " + expiry.get().subject()
+                                + " (banyan.security.certificate) has expired at "
+                                + expiry.get().at() + renew);
+                return false;
+            }
+            NodeTls.of(security, settings.name()).ifPresent(NodeTls::close);
+            expiry.filter(end -> end.isNear(machine.now()))
+                    .ifPresent(end -> findings.add(new Finding(
+                            "certificate",
+                            false,
+                            "the certificate of " + end.subject() + " expires in " + end.daysLeft(machine.now())
+                                    + " days, at " + end.at() + renew)));
+            return true;
+        } catch (ConfigException e) {
+            problem("certificate", String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    /** Whether the node can listen there and others know the way. */
+    private boolean host(String section, ListenSettings listen) {
+        try {
+            InetAddress own = InetAddress.getByName(listen.host());
+            Optional<String> loopback = Exposure.onlyThisMachine(section + ".host", listen, own);
+            if (loopback.isPresent()) {
+                problem("host", loopback.get());
+                return false;
+            }
+            if (bind(own, 0).isPresent()) {
+                problem(
+                        "host",
+                        section + ".host is " + listen.host() + ", which is no address of this machine; set one of "
+                                + addresses());
+                return false;
+            }
+        } catch (IOException e) {
+            problem("host", section + ".host is " + listen.host() + ", which does not resolve; correct it");
+            return false;
+        }
+        try {
+            InetAddress.getByName(listen.advertisedHost());
+            return true;
+        } catch (IOException e) {
+            problem(
+                    "host",
+                    section + ".advertised-host is " + listen.advertisedHost()
+                            + ", which does not resolve here; set an address at which the others reach this machine");
+            return false;
+        }
+    }
+
+    private static List<String> addresses() throws SocketException {
+        return NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> !address.isLinkLocalAddress())
+                .map(InetAddress::getHostAddress)
+                .toList();
+    }
+
+    /** Why nobody can listen there now; empty if one can. */
+    private static Optional<String> bind(InetAddress host, int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(host, port));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private boolean ports(NodeSettings settings, AdminSettings admin) {
+        return port(
+                        "banyan.control.port",
+                        settings.control().host(),
+                        settings.control().port())
+                & port(
+                        "banyan.link.port",
+                        settings.link().listen().host(),
+                        settings.link().listen().port())
+                & port("banyan.admin.port", admin.host(), admin.port());
+    }
+
+    private boolean port(String key, String host, int port) {
+        try {
+            Optional<String> why = bind(InetAddress.getByName(host), port);
+            why.ifPresent(reason -> problem(
+                    "port",
+                    key + " is " + port + ", where this user cannot listen: " + reason + "; 'ss -ltnp sport = :" + port
+                            + "' shows who does; end that process, or choose another port"));
+            return why.isEmpty();
+        } catch (IOException e) {
+            problem("host", key + ": the host " + host + " does not resolve; correct it");
+            return false;
+        }
+    }
+
+    private void directories(Section banyan, NodeSettings settings) {
+        if (settings.stateDirectory().isEmpty()) {
+            problem(
+                    "directory",
+                    String.valueOf(NodeConfig.noStateDirectory(banyan, settings).getMessage()));
+        }
+        NodeDirectories directories;
+        try {
+            directories = NodeDirectories.of(banyan, settings);
+        } catch (ConfigException e) {
+            problem("directory", String.valueOf(e.getMessage()));
+            return;
+        }
+        directories.faults(machine::mayUse).forEach(fault -> problem("directory", String.valueOf(fault.getMessage())));
+        directories.places().forEach(this::disk);
+    }
+
+    private void disk(String key, Path directory) {
+        try {
+            long free = machine.freeBytes(directory);
+            if (free < FREE_BYTES_MIN) {
+                problem(
+                        "disk",
+                        "the disk of " + directory + " (" + key + ") is full: " + (free >> 20)
+                                + " MiB are free; delete what nobody needs, or name a directory on another disk");
+            }
+        } catch (IOException e) {
+            problem("disk", "the disk of " + directory + " (" + key + ") does not answer: " + e + "; check it");
+        }
+    }
+
+    private void openFiles(NodeSettings settings, Optional<NodeStatus> running) {
+        long needed = settings.link().maxConnections() + OTHER_FILES;
+        long process =
+                running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
+        machine.openFilesMax(process).ifPresent(max -> {
+            if (max < needed) {
+                problem(
+                        "files",
+                        "a process may open " + max + " files here (ulimit -n), and the node may need " + needed
+                                + " for banyan.link.max-connections = "
+                                + settings.link().maxConnections()
+                                + "; raise the limit: 'ulimit -n 65536', or LimitNOFILE=65536 in a systemd unit");
+            }
+        });
+    }
+
+    private void node(NodeStatus status) {
+        if (!status.membership().state().equals("MEMBER")) {
+            problem(
+                    "node",
+                    "the node runs and is no member of its cluster: "
+                            + status.membership().detail());
+        } else if (!status.place().attached()) {
+            problem(
+                    "node",
+                    "the node is a member of its cluster and has no place in the tree of its group; if that lasts, let TCP to"
+                            + " the ports of banyan.link pass between all nodes");
+        }
+        NodeStatus.Certificate certificate = status.certificate();
+        if (certificate != null && certificate.problem() != null) {
+            problem("certificate", "the node still uses its former certificate: " + certificate.problem());
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.banyan.server.http;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the open connections of a server. At the limit it stops accepting and closes the connection that has waited longest for a
+ * request, so that idle connections cannot lock clients out. Used on the event loop only.
+ */
+final class ConnectionLimit {
+    /** The time a client has to send its request before its connection can be evicted. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private final int max;
+    private final EventLoop loop;
+    private final List<Channel> listeners = new ArrayList<>();
+    /** Connections without a complete request, oldest first. */
+    private final Map<Channel, Long> idleSinceNanos = new LinkedHashMap<>();
+
+    private int openCount;
+    private boolean isCheckScheduled;
+
+    ConnectionLimit(int max, EventLoop loop) {
+        this.max = max;
+        this.loop = loop;
+    }
+
+    void addListener(Channel listener) {
+        listeners.add(listener);
+    }
+
+    void opened(Channel connection) {
+        openCount++;
+        idle(connection);
+        enforce();
+    }
+
+    void idle(Channel connection) {
+        idleSinceNanos.put(connection, System.nanoTime());
+    }
+
+    void busy(Channel connection) {
+        idleSinceNanos.remove(connection);
+    }
+
+    void closed(Channel connection) {
+        openCount--;
+        idleSinceNanos.remove(connection);
+        enforce();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // closed() follows the close, and the check cannot fail
+    private void enforce() {
+        boolean hasRoom = openCount < max;
+        listeners.forEach(listener -> listener.config().setAutoRead(hasRoom));
+        if (hasRoom) {
+            return;
+        }
+        idleSinceNanos.entrySet().stream()
+                .findFirst()
+                .filter(oldest -> System.nanoTime() - oldest.getValue() >= GRACE.toNanos())
+                .ifPresent(oldest -> oldest.getKey().close());
+        if (!isCheckScheduled && !loop.isShuttingDown()) {
+            isCheckScheduled = true;
+            loop.schedule(this::checkAgain, GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void checkAgain() {
+        isCheckScheduled = false;
+        enforce();
+    }
+}

@@ -1,0 +1,208 @@
+package dev.banyan.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client connection: passes its requests to the workers one at a time, and enforces the timeouts between them. On the event loop. */
+@SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+    private static final int PIPELINED_MAX = 8;
+    /** The first byte of a TLS handshake record; no HTTP method starts with it. */
+    private static final byte TLS_HANDSHAKE = 0x16;
+
+    private final Channel channel;
+    private final HttpLimits limits;
+    private final ConnectionLimit connections;
+    private final ThreadPoolExecutor workers;
+    private final HttpHandler handler;
+    private final Queue<HttpRequest> pipelined = new ArrayDeque<>();
+
+    /** The request whose end has not arrived yet. */
+    private @Nullable HttpRequest incoming;
+    /** The task for the current request; null between requests. */
+    private @Nullable Runnable task;
+
+    private @Nullable Future<?> deadline;
+    /** Whether no byte has arrived since the last response. */
+    private boolean isIdle;
+
+    private HttpConnection(
+            Channel channel,
+            HttpLimits limits,
+            ConnectionLimit connections,
+            ThreadPoolExecutor workers,
+            HttpHandler handler) {
+        this.channel = channel;
+        this.limits = limits;
+        this.connections = connections;
+        this.workers = workers;
+        this.handler = handler;
+    }
+
+    /** Sets up the pipeline of an accepted connection. */
+    static void install(
+            Channel channel,
+            HttpLimits limits,
+            ConnectionLimit connections,
+            ThreadPoolExecutor workers,
+            HttpHandler handler) {
+        HttpConnection connection = new HttpConnection(channel, limits, connections, workers, handler);
+        HttpDecoderConfig sizes = new HttpDecoderConfig()
+                .setMaxInitialLineLength(limits.headerBytesMax())
+                .setMaxHeaderSize(limits.headerBytesMax());
+        channel.pipeline().addLast(connection.new FirstBytes(), new HttpServerCodec(sizes), connection);
+    }
+
+    /** Sees the bytes before the decoder, which reports nothing until a request's header is complete. */
+    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+        private boolean isFirst = true;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            // Clients that allow an insecure server try TLS first, and fall back only when the connection closes.
+            if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
+                bytes.release();
+                channel.close();
+                return;
+            }
+            isFirst = false;
+            if (isIdle) {
+                isIdle = false;
+                closeAfter(limits.requestTimeout());
+            }
+            context.fireChannelRead(bytes);
+        }
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        closeAfter(limits.requestTimeout());
+        connections.opened(channel);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        cancelDeadline();
+        if (task != null) {
+            workers.remove(task);
+        }
+        connections.closed(channel);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            LOG.warn("closing the HTTP connection from {}", channel.remoteAddress(), cause);
+        }
+        channel.close();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
+        if (message instanceof HttpRequest request) {
+            incoming = request;
+        }
+        HttpRequest request = incoming;
+        boolean isMalformed = message.decoderResult().isFailure();
+        if (request == null || !(isMalformed || message instanceof LastHttpContent)) {
+            return;
+        }
+        incoming = null;
+        request.setDecoderResult(message.decoderResult());
+        if (task == null) {
+            dispatch(request);
+        } else if (pipelined.size() < PIPELINED_MAX) {
+            pipelined.add(request);
+        } else {
+            channel.close();
+        }
+    }
+
+    private void dispatch(HttpRequest request) {
+        if (!channel.isActive()) {
+            return;
+        }
+        cancelDeadline();
+        connections.busy(channel);
+        HttpExchange exchange = new HttpExchange(channel, request, limits.writeTimeout());
+        Runnable next = () -> run(exchange);
+        task = next;
+        workers.execute(next);
+    }
+
+    /** On a worker thread. */
+    private void run(HttpExchange exchange) {
+        boolean isComplete = false;
+        try {
+            if (!exchange.rejectIfMalformed()) {
+                handler.handle(exchange);
+            }
+            exchange.finish();
+            isComplete = true;
+        } catch (IOException e) {
+            LOG.debug("aborting the response to {}", channel.remoteAddress(), e);
+        } catch (RuntimeException e) {
+            LOG.error("the HTTP handler failed for {}", channel.remoteAddress(), e);
+        } finally {
+            end(exchange, isComplete);
+        }
+    }
+
+    /** On a worker thread. */
+    private void end(HttpExchange exchange, boolean isComplete) {
+        try {
+            channel.eventLoop().execute(() -> {
+                exchange.end(isComplete);
+                awaitNextRequest();
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the server has closed, and the connection with it", e);
+        }
+    }
+
+    private void awaitNextRequest() {
+        task = null;
+        HttpRequest next = pipelined.poll();
+        if (next != null) {
+            dispatch(next);
+        } else if (channel.isActive()) {
+            isIdle = true;
+            closeAfter(limits.idleTimeout());
+            connections.idle(channel);
+        }
+    }
+
+    private void closeAfter(Duration timeout) {
+        cancelDeadline();
+        deadline = channel.eventLoop().schedule(() -> channel.close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+            deadline = null;
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package dev.banyan.server.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
+public final class HttpExchange {
+    /** The length of a body that is not known in advance. */
+    public static final long UNKNOWN_LENGTH = -1;
+
+    private final Channel channel;
+    private final HttpRequest request;
+    private final Duration writeTimeout;
+    private final HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+    private final ChannelFutureListener onClose = closed -> disconnected.complete(null);
+
+    private URI uri = URI.create("/");
+    private boolean keepAlive;
+    private boolean isCommitted;
+    private boolean hasBody;
+    private boolean endsWithConnection;
+    private long remainingBytes;
+
+    HttpExchange(Channel channel, HttpRequest request, Duration writeTimeout) {
+        this.channel = channel;
+        this.request = request;
+        this.writeTimeout = writeTimeout;
+        this.keepAlive = HttpUtil.isKeepAlive(request) && isHttp11();
+        channel.closeFuture().addListener(onClose);
+    }
+
+    /** The request method, such as {@code GET}. */
+    public String method() {
+        return request.method().name();
+    }
+
+    /** Whether the method is HEAD, so that the response has no body. */
+    public boolean isHead() {
+        return request.method().equals(HttpMethod.HEAD);
+    }
+
+    /** The request target. It always has a path. */
+    public URI uri() {
+        return uri;
+    }
+
+    /** The first request header field with this name. */
+    public Optional<String> header(String name) {
+        return Optional.ofNullable(request.headers().get(name));
+    }
+
+    /** All request header fields with this name, in order. */
+    public List<String> headers(String name) {
+        return request.headers().getAll(name);
+    }
+
+    /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
+    public HttpHeaders responseHeaders() {
+        return response.headers();
+    }
+
+    /** Completes, on the event loop, if the connection closes before the response is complete. */
+    public CompletionStage<Void> disconnected() {
+        return disconnected;
+    }
+
+    /** Whether the status has been sent. From then on a failure can be reported only by aborting. */
+    public boolean isCommitted() {
+        return isCommitted;
+    }
+
+    /**
+     * Sends the status and the header.
+     *
+     * @param bodyBytes the length of the body (for HEAD: of the body of a GET), or {@link #UNKNOWN_LENGTH}
+     * @throws IOException if the client has disconnected
+     */
+    public void respond(int status, long bodyBytes) throws IOException {
+        if (isCommitted) {
+            throw new IllegalStateException("the status has already been sent");
+        }
+        isCommitted = true;
+        hasBody = !isHead()
+                && status != HttpResponseStatus.NO_CONTENT.code()
+                && status != HttpResponseStatus.NOT_MODIFIED.code();
+        remainingBytes = hasBody ? bodyBytes : 0;
+        response.setStatus(HttpResponseStatus.valueOf(status));
+        if (bodyBytes != UNKNOWN_LENGTH) {
+            HttpUtil.setContentLength(response, bodyBytes);
+        } else if (hasBody && isHttp11()) {
+            HttpUtil.setTransferEncodingChunked(response, true);
+        } else {
+            endsWithConnection = hasBody;
+        }
+        if (!keepAlive) {
+            response.headers().set(HttpHeaderNames.CONNECTION, "close");
+        }
+        send(response);
+    }
+
+    /** Sends a response whose body is in memory. */
+    public void respond(int status, byte[] body) throws IOException {
+        respond(status, body.length);
+        write(body, body.length);
+    }
+
+    /**
+     * Appends the first {@code length} bytes to the body, unless the response has none. The array can be reused afterwards.
+     *
+     * @throws IOException if the client has disconnected or stopped reading, or the body exceeds its announced length
+     */
+    public void write(byte[] bytes, int length) throws IOException {
+        if (!isCommitted) {
+            throw new IllegalStateException("the status has not been sent");
+        }
+        if (!hasBody || length == 0) {
+            return;
+        }
+        if (remainingBytes != UNKNOWN_LENGTH) {
+            if (length > remainingBytes) {
+                throw new IOException("the body is longer than announced");
+            }
+            remainingBytes -= length;
+        }
+        send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, 0, length)));
+    }
+
+    private void send(HttpObject part) throws IOException {
+        if (!channel.isActive()) {
+            throw new IOException("the client has disconnected");
+        }
+        ChannelFuture written = channel.writeAndFlush(part);
+        if (!written.awaitUninterruptibly(writeTimeout.toMillis())) {
+            throw new IOException("the client has not read for " + writeTimeout.toSeconds() + " s");
+        }
+        if (!written.isSuccess()) {
+            throw new IOException("the client has disconnected", written.cause());
+        }
+    }
+
+    private boolean isHttp11() {
+        return request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+    }
+
+    /** Parses the request target, and responds with an error if the request is invalid. */
+    boolean rejectIfMalformed() throws IOException {
+        Throwable fault = request.decoderResult().cause();
+        if (fault == null && parseTarget()) {
+            return false;
+        }
+        HttpResponseStatus status = HttpResponseStatus.BAD_REQUEST;
+        if (fault instanceof TooLongHttpHeaderException) {
+            status = HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+        } else if (fault instanceof TooLongHttpLineException) {
+            status = HttpResponseStatus.REQUEST_URI_TOO_LONG;
+        }
+        keepAlive = false;
+        respond(status.code(), 0);
+        return true;
+    }
+
+    private boolean parseTarget() {
+        try {
+            uri = new URI(request.uri());
+            return !uri.isOpaque();
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Completes the response.
+     *
+     * @throws IOException if the body is shorter than announced
+     */
+    void finish() throws IOException {
+        if (!isCommitted) {
+            throw new IllegalStateException("the handler sent no response");
+        }
+        if (remainingBytes > 0) {
+            throw new IOException("the body is " + remainingBytes + " bytes shorter than announced");
+        }
+        send(LastHttpContent.EMPTY_LAST_CONTENT);
+    }
+
+    /** Closes the connection unless it can carry another request. On the event loop, after the handler has returned. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
+    void end(boolean isComplete) {
+        channel.closeFuture().removeListener(onClose);
+        if (!isComplete && endsWithConnection && channel.isActive()) {
+            // An orderly close would mark the body as complete; a reset does not.
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
+        if (!isComplete || !keepAlive) {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.banyan.server.http;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A plain-text HTTP/1.1 server for blocking handlers. One event loop does all socket I/O, so an idle connection costs no thread. Request
+ * bodies are discarded. Thread-safe.
+ */
+public final class HttpServer implements AutoCloseable {
+    private static final int WORKER_IDLE_SECONDS = 10;
+    private static final int SHUTDOWN_SECONDS = 5;
+
+    private final HttpLimits limits;
+    private final EventLoopGroup loop;
+    private final ThreadPoolExecutor workers;
+    private final ConnectionLimit connections;
+    private final ChannelGroup channels;
+
+    /** @param name prefix of the thread names; the threads are daemons */
+    public HttpServer(String name, HttpLimits limits) {
+        this.limits = limits;
+        this.loop = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
+        this.connections = new ConnectionLimit(limits.connectionsMax(), loop.next());
+        this.channels = new DefaultChannelGroup(loop.next(), /* stayClosed= */ true);
+        // The queue is bounded by the connections: each has at most one entry, and withdraws it when it closes.
+        this.workers = new ThreadPoolExecutor(
+                limits.handlersMax(),
+                limits.handlersMax(),
+                WORKER_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory(name, true));
+        workers.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Binds an address and serves it until the server is closed.
+     *
+     * @return the bound address, with the chosen port if port 0 was given
+     * @throws IOException if the address cannot be bound
+     */
+    public InetSocketAddress listen(InetSocketAddress address, HttpHandler handler) throws IOException {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                // One connection at a time, so that the limit is checked between any two.
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channels.add(channel);
+                        HttpConnection.install(channel, limits, connections, workers, handler);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(bound.cause().getMessage(), bound.cause());
+        }
+        channels.add(bound.channel());
+        loop.execute(() -> connections.addListener(bound.channel()));
+        return (InetSocketAddress) bound.channel().localAddress();
+    }
+
+    /**
+     * Releases the ports and aborts all responses. Handlers are not interrupted, because an interrupt would close any file channel that
+     * they share with other threads; their next write fails.
+     */
+    @Override
+    public void close() {
+        if (!loop.isShuttingDown()) {
+            // A loop that shuts down without a quiet period does not always close its channels.
+            channels.close().awaitUninterruptibly();
+        }
+        loop.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        workers.shutdown();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.banyan.server.mirror;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.origin.OriginAnswer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Optional;
+
+/** A manifest. A HEAD request, which Docker Hub does not count as a pull, resolves it to a digest; the group delivers the bytes. */
+record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
+    /** The size up to which the specification expects clients and registries to support manifests. */
+    static final int BYTES_MAX = 4 << 20;
+
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    @Override
+    public URI uri() {
+        return pull.uri(path);
+    }
+
+    @Override
+    public boolean serveShared() throws IOException {
+        if (pull.exchange().isHead()) {
+            return false;
+        }
+        Optional<Tags.Meaning> meaning;
+        try (OriginAnswer head = pull.head(uri())) {
+            meaning = resolve(head);
+        }
+        return meaning.isPresent() && send(meaning.get(), false);
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        resolve(answer);
+        Relay.send(pull.exchange(), answer);
+    }
+
+    @Override
+    public boolean serveCached() throws IOException {
+        Optional<Tags.Meaning> meaning = tags.last(pull.registry(), path)
+                .or(() -> Optional.of(new Tags.Meaning(path.reference(), "")).filter(any -> path.hasDigest()));
+        return meaning.isPresent() && send(meaning.get(), true);
+    }
+
+    /** Reads and remembers the digest and the media type; empty if the response does not settle both. */
+    private Optional<Tags.Meaning> resolve(OriginAnswer answer) {
+        String digest = path.hasDigest()
+                ? path.reference()
+                : answer.header(Relay.DIGEST).orElse("");
+        String type = answer.header("Content-Type").orElse("");
+        if (answer.status() != Status.OK || !byDigest(digest).hasDigest()) {
+            return Optional.empty();
+        }
+        // A generic type may be the default of a server that sets the real one only for GET.
+        boolean isSpecific = type.startsWith("application/vnd.");
+        Tags.Meaning meaning = new Tags.Meaning(digest, type);
+        tags.remember(pull.registry(), path, meaning);
+        return Optional.of(meaning).filter(any -> isSpecific);
+    }
+
+    private RegistryPath byDigest(String digest) {
+        return new RegistryPath(path.name(), RegistryPath.MANIFESTS, digest);
+    }
+
+    /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
+    private boolean send(Tags.Meaning meaning, boolean onlyCached) throws IOException {
+        FetchedContent content = pull.fetch(byDigest(meaning.digest()), onlyCached);
+        if (content.bytes() > BYTES_MAX) {
+            return false;
+        }
+        byte[] body;
+        String type;
+        try (InputStream stream = content.stream(0)) {
+            body = stream.readAllBytes();
+            type = meaning.type().isEmpty() ? declaredType(body) : meaning.type();
+        } catch (IOException e) {
+            throw new GroupException(e);
+        }
+        pull.exchange()
+                .responseHeaders()
+                .set("Content-Type", type)
+                .set(Relay.DIGEST, meaning.digest())
+                .set(Blob.SOURCE, content.from().name());
+        pull.exchange().respond(Status.OK, body);
+        return true;
+    }
+
+    /** The media type of a manifest that no member has seen a response for, as after a preload. Only OCI manifests may omit the field. */
+    private static String declaredType(byte[] body) throws IOException {
+        JsonNode manifest = JSON.readTree(body);
+        String declared = manifest.path("mediaType").asText();
+        if (declared.matches("[\\w.+-]+/[\\w.+-]+")) {
+            return declared;
+        }
+        return "application/vnd.oci.image." + (manifest.has("manifests") ? "index" : "manifest") + ".v1+json";
+    }
+}

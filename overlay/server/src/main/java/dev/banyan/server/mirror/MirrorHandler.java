@@ -1,0 +1,99 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.http.HttpHandler;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the requests on one port of the mirror, and routes them by the OCI distribution specification. */
+final class MirrorHandler implements HttpHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorHandler.class);
+
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
+
+    private final MirrorSettings settings;
+    private final int port;
+    private final Function<Registry, RegistryClient> clients;
+    private final Tags tags;
+
+    MirrorHandler(MirrorSettings settings, int port, Function<Registry, RegistryClient> clients, Tags tags) {
+        this.settings = settings;
+        this.port = port;
+        this.clients = clients;
+        this.tags = tags;
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try {
+            check(exchange);
+        } catch (RuntimeException e) {
+            LOG.error("the mirror failed to serve {}", exchange.uri().getRawPath(), e);
+            ErrorResponse.send(exchange, Status.BAD_GATEWAY, "UNKNOWN", "the mirror failed; see the node's log");
+        }
+    }
+
+    private void check(HttpExchange exchange) throws IOException {
+        Optional<Registry> registry = registry(exchange);
+        if (!exchange.method().equals("GET") && !exchange.isHead()) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.METHOD_NOT_ALLOWED,
+                    "UNSUPPORTED",
+                    "the mirror is read-only; push to the registry");
+        } else if (!LOOPBACK.matcher(exchange.header("Host").orElse("")).matches()) {
+            // DNS rebinding: a web page can make its own host name resolve to this address.
+            ErrorResponse.send(exchange, Status.FORBIDDEN, "DENIED", "address the mirror as 127.0.0.1 or localhost");
+        } else if (exchange.header("User-Agent").equals(Optional.of("banyan"))) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.LOOP_DETECTED,
+                    "UNSUPPORTED",
+                    "banyan.mirror names the address of a mirror as a registry");
+        } else if (registry.isEmpty()) {
+            ErrorResponse.send(
+                    exchange, Status.NOT_FOUND, "NAME_UNKNOWN", "this registry is not listed in banyan.mirror");
+        } else {
+            route(new Pull(exchange, clients.apply(registry.get())));
+        }
+    }
+
+    /** The registry of this port, or the configured one that the client names. */
+    private Optional<Registry> registry(HttpExchange exchange) {
+        return Optional.ofNullable(settings.ports().get(port))
+                .or(() -> Pull.namespace(exchange)
+                        .map(name -> settings.registries().get(name.toLowerCase(Locale.ROOT))));
+    }
+
+    private void route(Pull pull) throws IOException {
+        Optional<Resource> resource = resource(pull);
+        if (resource.isPresent()) {
+            new Failover(pull, resource.get(), settings.withoutOrigin()).serve();
+        } else {
+            ErrorResponse.send(
+                    pull.exchange(), Status.NOT_FOUND, "NAME_INVALID", "this path is not part of the pull API");
+        }
+    }
+
+    private Optional<Resource> resource(Pull pull) {
+        String target = pull.exchange().uri().getPath();
+        if (target.equals("/v2/") || target.equals("/v2")) {
+            return Optional.of(new Ping(pull));
+        }
+        Optional<Resource> signatures = Signatures.parse(pull, target);
+        return signatures.isPresent() ? signatures : RegistryPath.parse(target).map(path -> resource(pull, path));
+    }
+
+    private Resource resource(Pull pull, RegistryPath path) {
+        if (path.kind().equals(RegistryPath.MANIFESTS)) {
+            return new Manifest(pull, path, tags);
+        }
+        boolean isShareable = path.kind().equals(RegistryPath.BLOBS) && path.hasDigest();
+        return isShareable ? new Blob(pull, path) : new Uncached(pull, path);
+    }
+}

@@ -1,0 +1,25 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.origin.OriginAnswer;
+import java.io.IOException;
+import java.net.URI;
+
+/** The version check at {@code /v2/}, from which clients learn how to authenticate. */
+record Ping(Pull pull) implements Resource {
+    @Override
+    public URI uri() {
+        return pull.registry().ping();
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        Relay.send(pull.exchange(), answer);
+    }
+
+    @Override
+    public boolean serveCached() throws IOException {
+        pull.exchange().responseHeaders().set("Content-Type", "application/json");
+        pull.exchange().respond(Status.OK, 0);
+        return true;
+    }
+}

@@ -1,0 +1,160 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.server.http.HttpExchange;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One request of a client, and the blocking calls to the registry and the group on its behalf. They carry this client's credentials and no
+ * others, and end when the client disconnects. Used by the handler's thread only.
+ */
+final class Pull {
+    /** The query parameter in which containerd names the registry. */
+    private static final String NAMESPACE = "ns=";
+
+    /** The registry has not responded within the limit that {@link #limitWait} set. */
+    static final class StalledException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final HttpExchange exchange;
+    private final RegistryClient client;
+    private Optional<Duration> waitLimit = Optional.empty();
+
+    Pull(HttpExchange exchange, RegistryClient client) {
+        this.exchange = exchange;
+        this.client = client;
+    }
+
+    /** The registry that the request names in its query. */
+    static Optional<String> namespace(HttpExchange exchange) {
+        return parameters(exchange)
+                .filter(parameter -> parameter.startsWith(NAMESPACE))
+                .map(parameter -> URLDecoder.decode(parameter.substring(NAMESPACE.length()), StandardCharsets.UTF_8))
+                .findFirst();
+    }
+
+    private static Stream<String> parameters(HttpExchange exchange) {
+        return Stream.ofNullable(exchange.uri().getRawQuery()).flatMap(query -> Stream.of(query.split("&")));
+    }
+
+    HttpExchange exchange() {
+        return exchange;
+    }
+
+    RegistryClient client() {
+        return client;
+    }
+
+    Registry registry() {
+        return client.registry();
+    }
+
+    /** The URL of a path at the registry, with the client's query. */
+    URI uri(RegistryPath path) {
+        String query = parameters(exchange)
+                .filter(parameter -> !parameter.startsWith(NAMESPACE))
+                .collect(Collectors.joining("&"));
+        return registry().at(path + (query.isEmpty() ? "" : "?" + query));
+    }
+
+    /** Limits how long later calls wait for the registry before the response has begun; empty leaves it to the origin's timeouts. */
+    void limitWait(Optional<Duration> limit) {
+        waitLimit = limit;
+    }
+
+    /** Sends the client's own request to the registry. */
+    OriginAnswer forward(URI uri) throws IOException {
+        return ask(uri, exchange.method(), headers("Range", "If-None-Match"));
+    }
+
+    OriginAnswer head(URI uri) throws IOException {
+        return ask(uri, "HEAD", headers());
+    }
+
+    OriginAnswer get(URI uri, ByteRange range) throws IOException {
+        Map<String, String> headers = headers();
+        headers.put("Range", range.request());
+        return ask(uri, "GET", headers);
+    }
+
+    private OriginAnswer ask(URI uri, String method, Map<String, String> headers) throws IOException {
+        return await(client.ask(uri, FetchOptions.defaults().withHeaders(headers), method), OriginAnswer::close);
+    }
+
+    /**
+     * Gets content by its digest through the group.
+     *
+     * @param onlyCached whether to take only what members have, without asking the registry
+     * @throws GroupException if the group cannot deliver it, or the registry refuses it
+     */
+    FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
+        FetchOptions options = FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
+        FetchedContent content =
+                await(client.fetch(uri(path), onlyCached ? options.withoutOrigin() : options), unused -> {});
+        if (content.bypassReason().isPresent()) {
+            // Each read of such content starts at byte 0; a relayed request can ask for a range.
+            throw new GroupException(content.bypassReason().get());
+        }
+        return content;
+    }
+
+    private Map<String, String> headers(String... more) {
+        Map<String, String> headers = new HashMap<>();
+        Stream.concat(Stream.of("Accept", "Authorization"), Stream.of(more)).forEach(name -> {
+            List<String> lines = exchange.headers(name);
+            if (!lines.isEmpty()) {
+                headers.put(name, String.join(", ", lines));
+            }
+        });
+        return headers;
+    }
+
+    /** @param discard releases a result that arrives after the wait has ended */
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the discarded result
+    private <T> T await(CompletableFuture<T> result, Consumer<T> discard) throws IOException {
+        long limitNanos = waitLimit
+                .filter(limit -> !exchange.isCommitted())
+                .map(Duration::toNanos)
+                .orElse(Long.MAX_VALUE);
+        IOException abandoned;
+        try {
+            CompletableFuture.anyOf(result, exchange.disconnected().toCompletableFuture())
+                    .get(limitNanos, TimeUnit.NANOSECONDS);
+            if (result.isDone()) {
+                return result.get();
+            }
+            abandoned = new IOException("the client has disconnected");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("the request to " + registry().name() + " failed", e);
+        } catch (TimeoutException e) {
+            abandoned = new StalledException();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            abandoned = new InterruptedIOException();
+        }
+        result.thenAccept(discard);
+        throw abandoned;
+    }
+}

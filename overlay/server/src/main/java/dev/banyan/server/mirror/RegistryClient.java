@@ -1,0 +1,132 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.origin.Origins;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mirror's requests to one registry, directly or through the group. They are asynchronous, so that a caller can stop waiting. Their
+ * outcomes feed the registry's {@link RegistryHealth}. Thread-safe.
+ */
+final class RegistryClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryClient.class);
+
+    /** Requests without an outcome, each of which holds a thread. More than the server has handlers, so only abandoned ones exceed it. */
+    private static final int PENDING_MAX = 512;
+
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
+    private final Registry registry;
+    private final Origins origins;
+    private final BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group;
+    private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
+    private final Semaphore pending = new Semaphore(PENDING_MAX);
+
+    private long nextWarningNanos = System.nanoTime();
+
+    /** @param group is {@link dev.banyan.overlay.Group#fetch} */
+    RegistryClient(
+            Registry registry, Origins origins, BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group) {
+        this.registry = registry;
+        this.origins = origins;
+        this.group = group;
+    }
+
+    Registry registry() {
+        return registry;
+    }
+
+    RegistryHealth health() {
+        return health;
+    }
+
+    /** Sends a request to the registry. The future fails with an {@link OriginException} if there is no response. */
+    CompletableFuture<OriginAnswer> ask(URI uri, FetchOptions options, String method) {
+        return tracked(() -> CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return origins.origin().ask(uri, options, method);
+                    } catch (OriginException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                origins.blocking()));
+    }
+
+    /** Gets content through the group. The future fails with a {@link GroupException}. */
+    CompletableFuture<FetchedContent> fetch(URI uri, FetchOptions options) {
+        return options.onlyFromGroup() ? fromGroup(uri, options) : tracked(() -> fromGroup(uri, options));
+    }
+
+    private CompletableFuture<FetchedContent> fromGroup(URI uri, FetchOptions options) {
+        try {
+            return group.apply(uri, options).toCompletableFuture().exceptionally(fault -> {
+                throw new CompletionException(new GroupException(unwrap(fault)));
+            });
+        } catch (OverlayException e) {
+            return CompletableFuture.failedFuture(new GroupException(e));
+        }
+    }
+
+    private CompletableFuture<?> probe() {
+        return ask(registry.ping(), FetchOptions.defaults(), "GET").thenAccept(OriginAnswer::close);
+    }
+
+    private <T> CompletableFuture<T> tracked(Supplier<CompletableFuture<T>> request) {
+        if (!pending.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    new IOException(registry.name() + " has not responded to " + PENDING_MAX + " requests"));
+        }
+        long startNanos = System.nanoTime();
+        // Composed, so that the permit is also released if starting the request throws.
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, fault) -> {
+                    pending.release();
+                    record(fault, startNanos);
+                });
+    }
+
+    private void record(@Nullable Throwable fault, long startNanos) {
+        Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
+        if (failure.isPresent() && isUnanswered(failure.get())) {
+            health.failed(startNanos);
+        } else if (fault == null || failure.isPresent()) {
+            health.responded();
+        }
+    }
+
+    /** Whether the registry itself, and not the target of a redirect, failed to respond. */
+    private static boolean isUnanswered(OriginException failure) {
+        return failure.isOutage() && failure.status() == 0 && failure.location().isEmpty();
+    }
+
+    private static Throwable unwrap(Throwable fault) {
+        return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    }
+
+    /** Logs a problem with this registry, unless one was logged recently. Clients fall back silently, so nobody else would report it. */
+    synchronized void warn(String message) {
+        long now = System.nanoTime();
+        if (now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + WARNING_INTERVAL.toNanos();
+            LOG.warn("mirror of {}: {}", registry.name(), message);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.server.http.HttpExchange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/** Copies a registry's response to a client. */
+final class Relay {
+    static final String DIGEST = "Docker-Content-Digest";
+    static final int BUFFER_BYTES = 128 * 1024;
+
+    /** The header fields that registry clients read. Cookies and connection options are between the node and the registry; {@link Failover} decides about challenges. */
+    private static final List<String> FORWARDED = List.of(
+            "Content-Type",
+            "Content-Encoding",
+            "Content-Range",
+            "Accept-Ranges",
+            "ETag",
+            DIGEST,
+            "Retry-After",
+            "RateLimit-Limit",
+            "RateLimit-Remaining",
+            "Warning",
+            "X-Registry-Supports-Signatures",
+            "OCI-Subject",
+            "OCI-Filters-Applied",
+            "Docker-Distribution-Api-Version");
+
+    private Relay() {}
+
+    /** @throws IOException if either connection breaks; the response must then be aborted */
+    static void send(HttpExchange exchange, OriginAnswer answer) throws IOException {
+        for (String name : FORWARDED) {
+            List<String> values = answer.headers(name);
+            if (!values.isEmpty()) {
+                exchange.responseHeaders().set(name, values);
+            }
+        }
+        exchange.respond(answer.status(), length(answer));
+        if (exchange.isHead()) {
+            return;
+        }
+        try (InputStream body = answer.body()) {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                exchange.write(buffer, count);
+            }
+        }
+    }
+
+    /** The announced length of the body, or {@link HttpExchange#UNKNOWN_LENGTH}. */
+    static long length(OriginAnswer answer) {
+        return answer.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
+    }
+}

@@ -1,0 +1,228 @@
+package dev.banyan.server.doctor;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.Nodes;
+import dev.banyan.overlay.security.TestAuthority;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.assertj.core.api.AbstractStringAssert;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that are set up wrongly; beside them one of cluster "banyan" runs, on a loopback address of its own. */
+class DoctorTest {
+    private static final String ELSEWHERE = "127.0.0.2";
+
+    private static Overlay other;
+
+    @TempDir
+    Path directory;
+
+    private final Ground machine = new Ground();
+
+    /** A machine on which all is well until a test says otherwise. */
+    private static final class Ground implements Machine {
+        private Duration clockAhead = Duration.ZERO;
+        private long freeBytes = 1L << 40;
+        private boolean mayUse = true;
+        private long openFiles = 65_536;
+
+        @Override
+        public Instant now() {
+            return Instant.now().plus(clockAhead);
+        }
+
+        @Override
+        public long freeBytes(Path of) {
+            return freeBytes;
+        }
+
+        @Override
+        public boolean mayUse(Path of) {
+            return mayUse;
+        }
+
+        @Override
+        public OptionalLong openFilesMax(long process) {
+            return OptionalLong.of(openFiles);
+        }
+    }
+
+    @BeforeAll
+    static void startAnother() {
+        other = Overlay.start(Nodes.settings("a").withHost(ELSEWHERE));
+    }
+
+    @AfterAll
+    static void endIt() {
+        other.crash();
+    }
+
+    private OverlaySettings settings() {
+        return OverlaySettings.load()
+                .withName("b")
+                .with("banyan.light", true)
+                .with("banyan.state-directory", directory.resolve("state").toString());
+    }
+
+    private OverlaySettings joining() {
+        int linkPort = Integer.parseInt(
+                other.dataAddress().substring(other.dataAddress().indexOf(':') + 1));
+        return settings().with("banyan.link.port", linkPort).withSeeds(List.of(other.controlAddress()));
+    }
+
+    private List<Finding> examine(OverlaySettings settings) {
+        return Doctor.examine(settings, Optional.empty(), machine);
+    }
+
+    private AbstractStringAssert<?> onlyProblem(OverlaySettings settings, String check) {
+        List<Finding> findings = examine(settings);
+        assertThat(findings).singleElement().satisfies(found -> {
+            assertThat(found.check()).isEqualTo(check);
+            assertThat(found.problem()).isTrue();
+        });
+        return assertThat(findings.get(0).text());
+    }
+
+    @Test
+    void saysNothingOfANodeThatCanJoinItsCluster() {
+        assertThat(examine(joining())).isEmpty();
+    }
+
+    @Test
+    void namesAWrongSetting() {
+        onlyProblem(settings().with("banyan.link.threads", 0), "configuration").contains("banyan.link.threads", "0");
+    }
+
+    /** The address is one for examples; nothing is sent to it. */
+    @Test
+    void namesAHostThatIsNotThisMachine() {
+        onlyProblem(settings().with("banyan.control.host", "192.0.2.7").with("banyan.security.insecure", true), "host")
+                .contains("banyan.control.host is 192.0.2.7", "no address of this machine", "127.0.0.1");
+    }
+
+    @Test
+    void namesAPortInUse() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            onlyProblem(settings().with("banyan.link.port", taken.getLocalPort()), "port")
+                    .contains("banyan.link.port is " + taken.getLocalPort(), "in use", "ss -ltnp");
+        }
+    }
+
+    @Test
+    void namesADirectoryThatThisUserMayNotRead() {
+        machine.mayUse = false;
+        onlyProblem(settings(), "directory").contains("banyan.state-directory", "may not read and write");
+    }
+
+    @Test
+    void namesAFullDisk() {
+        machine.freeBytes = 5 << 20;
+        onlyProblem(settings(), "disk").contains("banyan.state-directory", "is full: 5 MiB");
+    }
+
+    @Test
+    void namesALowLimitOfOpenFiles() {
+        machine.openFiles = 1024;
+        onlyProblem(settings(), "files").contains("1024 files", "ulimit -n 65536", "LimitNOFILE");
+    }
+
+    @Test
+    void namesAnExpiredCertificate() throws Exception {
+        OverlaySettings settings = settings();
+        for (Map.Entry<String, Object> file :
+                new TestAuthority(directory, "ours").issueExpired("b").entrySet()) {
+            settings = settings.with("banyan.security." + file.getKey(), file.getValue());
+        }
+        onlyProblem(settings, "certificate").contains("CN=b", "has expired at", "banyan ca issue b --replace");
+    }
+
+    @Test
+    void namesWhichNodeRejectsTheCertificateOfAnotherAuthority() throws Exception {
+        TestAuthority ours = new TestAuthority(directory, "ours");
+        TestAuthority theirs = new TestAuthority(directory, "theirs");
+        Overlay seed = Overlay.start(Nodes.secured(Nodes.settings("seed"), theirs.issue("seed")));
+        try {
+            OverlaySettings joining = settings().withSeeds(List.of(seed.controlAddress()));
+            onlyProblem(Nodes.secured(joining, ours.issue("b")), "seeds")
+                    .contains("issued by a CA that is not in banyan.security.trusted here");
+            onlyProblem(Nodes.secured(joining, ours.issueForOneWhoTrusts(theirs, "b")), "seeds")
+                    .contains("it rejects this node's certificate");
+        } finally {
+            seed.crash();
+        }
+    }
+
+    @Test
+    void namesAClockThatIsADayOff() {
+        machine.clockAhead = Duration.ofDays(-1);
+        onlyProblem(joining(), "clock").contains("24 hours behind that of " + other.controlAddress(), "set-ntp");
+    }
+
+    @Test
+    void namesTheOtherClusterThatASeedIsOf() {
+        onlyProblem(joining().with("banyan.cluster", "shop"), "seeds")
+                .contains(other.controlAddress(), "is of cluster 'shop'", "of 'banyan'", "set banyan.cluster");
+    }
+
+    /** Who listens and accepts nobody: once its queue is full, Linux drops what else comes, as a firewall does. */
+    @Test
+    void namesSeedsThatNobodyReachesAndWhetherAFirewallDropsConnections() throws IOException {
+        List<Socket> queue = new ArrayList<>();
+        try (ServerSocket wall = new ServerSocket(0, 1, InetAddress.getByName(ELSEWHERE));
+                ServerSocket gone = new ServerSocket(0, 1, InetAddress.getByName(ELSEWHERE))) {
+            for (int i = 0; i < 2; i++) {
+                Socket waiting = new Socket();
+                queue.add(waiting);
+                waiting.connect(new InetSocketAddress(ELSEWHERE, wall.getLocalPort()), (int) SOON.toMillis());
+            }
+            String nobody = ELSEWHERE + ":" + gone.getLocalPort();
+            gone.close();
+            String dropped = ELSEWHERE + ":" + wall.getLocalPort();
+            List<Finding> findings = examine(settings().withSeeds(List.of(nobody, dropped)));
+            assertThat(findings).hasSize(2).allMatch(Finding::problem);
+            assertThat(findings.get(0).text()).contains("nobody listens at the seed " + nobody);
+            assertThat(findings.get(1).text())
+                    .contains("connections to the seed " + dropped, "a firewall drops them", "let TCP to port");
+        } finally {
+            for (Socket waiting : queue) {
+                waiting.close();
+            }
+        }
+    }
+
+    /** Nobody is hailed then, who would answer there. */
+    @Test
+    void namesSeedsOnLoopbackAddressesOfANodeThatOthersReach() {
+        OverlaySettings settings =
+                joining().with("banyan.security.insecure", true).with("banyan.control.advertised-host", "192.0.2.7");
+        onlyProblem(settings, "seeds").contains("the seed " + other.controlAddress(), "is on a loopback address");
+    }
+
+    @Test
+    void looksAtTheRealMachine() throws IOException {
+        assertThat(Machine.THIS.freeBytes(Files.createDirectory(directory.resolve("some"))))
+                .isPositive();
+        assertThat(Machine.THIS.mayUse(directory)).isTrue();
+        assertThat(Machine.THIS.openFilesMax(ProcessHandle.current().pid()).orElse(1))
+                .isPositive();
+    }
+}

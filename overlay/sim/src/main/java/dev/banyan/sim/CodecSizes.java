@@ -1,0 +1,91 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.BulkFrameSizes;
+import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.link.HandshakeSizes;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.state.StateJacksonModule;
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.tree.actor.CborCodec;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireBytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the codecs of real nodes. The only class here that knows them. Any thread. */
+public final class CodecSizes implements WireSizes {
+    /** A power of two. */
+    private static final int MEASURED = 4096;
+
+    private record Measured(Entry entry, int bytes) {}
+
+    private final CborCodec<TransferMessage> directory = TransferJacksonModule.codec(Integer.MAX_VALUE);
+    private final CborCodec<StateMessage> state = StateJacksonModule.codec(Integer.MAX_VALUE);
+    private final int noChangesBytes = state.encode(changes(List.of())).length;
+    /** An entry goes over thousands of links at about the same time, and is encoded once. Threads may replace each other's. */
+    private final @Nullable Measured[] measured = new Measured[MEASURED];
+
+    @Override
+    public int directory(TransferMessage message) {
+        return directory.encode(message).length;
+    }
+
+    @Override
+    public int state(StateMessage message) {
+        return message instanceof StateMessage.Changes changes ? bytesOf(changes) : state.encode(message).length;
+    }
+
+    private int bytesOf(StateMessage.Changes changes) {
+        int others = changes.presences().isEmpty()
+                ? noChangesBytes
+                : state.encode(new StateMessage.Changes(changes.presences(), List.of(), changes.more())).length;
+        return others - WireBytes.of(List.of()) + WireBytes.of(changes.entries(), this::bytesOf);
+    }
+
+    private int bytesOf(Entry entry) {
+        int place = (entry.owner().hashCode() + (int) entry.number()) & (measured.length - 1);
+        Measured there = measured[place];
+        if (there == null || there.entry != entry) {
+            there = new Measured(entry, state.encode(changes(List.of(entry))).length - noChangesBytes);
+            measured[place] = there;
+        }
+        return there.bytes;
+    }
+
+    private static StateMessage.Changes changes(List<Entry> entries) {
+        return new StateMessage.Changes(List.of(), entries, false);
+    }
+
+    @Override
+    public int bulk(BulkFrame frame) {
+        return BulkFrameSizes.control(frame);
+    }
+
+    @Override
+    public int page(int digestBytes) {
+        return BulkFrameSizes.page(digestBytes);
+    }
+
+    @Override
+    public int chunk(int fileBytes) {
+        return BulkFrameSizes.chunk(fileBytes);
+    }
+
+    @Override
+    public int hello(NodeId from, NodeId to, LinkKind kind) {
+        return HandshakeSizes.hello(from, to, kind);
+    }
+
+    @Override
+    public int welcome(NodeId from) {
+        return HandshakeSizes.welcome(from);
+    }
+
+    @Override
+    public int refusal(NodeId from, String reason) {
+        return HandshakeSizes.refusal(from, reason);
+    }
+}

@@ -1,0 +1,212 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.fetch.core.FetchCore;
+import dev.banyan.overlay.fetch.core.FetchEffect;
+import dev.banyan.overlay.fetch.core.FetchRequest;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The simulated shell of {@link FetchCore}: a node's downloads from the {@link SimOrigin}, and its cache. */
+public final class SimFetches {
+    private static final int STRIPES = 4;
+
+    private final SimShell shell;
+    private final SimOrigin origin;
+    private final SimTransfers transfers;
+    private final FetchCore core;
+    /** The chunks that are here, by key. */
+    private final TreeMap<String, BitSet> copies = new TreeMap<>();
+    /** This node's running downloads, by key. */
+    private final TreeMap<String, TransferHeader> downloads = new TreeMap<>();
+
+    private final TreeSet<String> cached = new TreeSet<>();
+    /** The requests of clients that wait, by key. */
+    private final TreeMap<String, FetchRequest> waiting = new TreeMap<>();
+
+    SimFetches(SimShell shell, SimOrigin origin, SimTransfers transfers) {
+        this.shell = shell;
+        this.origin = origin;
+        this.transfers = transfers;
+        this.core = new FetchCore(shell.id);
+    }
+
+    /** Whether all of the content is in this node's cache. */
+    public boolean hasServed(String key) {
+        return cached.contains(key);
+    }
+
+    /** Whether this node downloads the content now. */
+    public boolean isFetching(String key) {
+        return downloads.containsKey(key) && !cached.contains(key);
+    }
+
+    /** A client requests content. If this node downloads it, a preload sends it to all members. */
+    void want(String key, boolean preloads) {
+        FetchRequest.Mode mode = preloads ? FetchRequest.Mode.PRELOAD : FetchRequest.Mode.DOWNLOAD;
+        request(new FetchRequest(key, origin.contentBytes(), "origin", mode));
+    }
+
+    private void request(FetchRequest request) {
+        if (!cached.contains(request.key())
+                && core.rejection(shell.now(), request).isEmpty()) {
+            waiting.put(request.key(), request);
+            apply(core.request(shell.now(), request));
+        }
+    }
+
+    /** The chunks of the content that are here; the set grows with its transfer. */
+    BitSet copy(String key) {
+        return copies.computeIfAbsent(key, content -> new BitSet());
+    }
+
+    void look(String key) {
+        if (cached.contains(key)) {
+            shell.after(0, () -> apply(core.foundInCache(key)));
+        }
+    }
+
+    void fetch(DirectoryEffect.FetchOrigin effect) {
+        apply(core.granted(effect.key(), effect.grant()));
+    }
+
+    void started(TransferHeader header) {
+        apply(core.started(header, true));
+    }
+
+    void refused(TransferId id, String reason) {
+        downloads.values().stream()
+                .filter(header ->
+                        header.id().equals(id) && transfers.transfer(id).isEmpty())
+                .findFirst()
+                .ifPresent(header -> apply(core.downloadRefused(header, reason)));
+    }
+
+    /** All of the content has arrived, from the group or the origin. */
+    void completed(TransferHeader header) {
+        String key = FetchCore.keyOf(header);
+        cached.add(key);
+        waiting.remove(key);
+        apply(core.completed(key));
+        apply(core.stateChanged(header, new MemberState.Verified()));
+    }
+
+    void ended(TransferHeader header, DirectoryEffect.End end) {
+        apply(core.ended(shell.now(), header, end));
+    }
+
+    private void apply(List<FetchEffect> effects) {
+        EffectRunner runner = new EffectRunner();
+        effects.forEach(effect -> effect.accept(runner));
+        // The group may be in the middle of a call.
+        runner.calls.forEach(call -> shell.after(0, () -> transfers.tell(call)));
+    }
+
+    private TransferHeader header(OriginFetch fetch) {
+        return new TransferHeader(
+                transfers.takeId(),
+                shell.id,
+                "content",
+                origin.contentBytes(),
+                FileTraits.UNKNOWN,
+                origin.chunkBytes(),
+                STRIPES,
+                Optional.empty(),
+                Optional.of(fetch));
+    }
+
+    private void announce(TransferHeader header) {
+        transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
+    }
+
+    /** Downloads the first missing chunk, unless the core has stopped the download. */
+    private void downloadNext(TransferHeader header) {
+        String key = FetchCore.keyOf(header);
+        Optional<SimTransfer> transfer = transfers.transfer(header.id());
+        if (!header.equals(downloads.get(key)) || transfer.isEmpty()) {
+            return;
+        }
+        int index = copy(key).nextClearBit(0);
+        transfer.get().grown(index);
+        if (index == header.chunkCount()) {
+            completed(header);
+            return;
+        }
+        int bytes = header.chunkLength(index);
+        shell.after(origin.nanosFor(bytes), () -> {
+            if (header.equals(downloads.get(key)) && origin.send(key, shell.id, bytes)) {
+                copy(key).set(index);
+                apply(core.downloadAlive(header));
+            }
+            downloadNext(header);
+        });
+    }
+
+    private final class EffectRunner implements FetchEffect.Visitor {
+        final List<TransferDirectory.Call> calls = new ArrayList<>();
+
+        @Override
+        public void tellDirectory(FetchEffect.TellDirectory effect) {
+            calls.add(effect.call());
+        }
+
+        @Override
+        public void startDownload(FetchEffect.StartDownload effect) {
+            TransferHeader header = header(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
+            downloads.put(effect.key(), header);
+            origin.begun();
+            shell.after(0, () -> {
+                if (core.isDownload(header)) {
+                    announce(header);
+                    downloadNext(header);
+                }
+            });
+        }
+
+        @Override
+        public void stopDownload(FetchEffect.StopDownload effect) {
+            downloads.remove(effect.key());
+        }
+
+        @Override
+        public void serveCached(FetchEffect.ServeCached effect) {
+            if (!cached.contains(effect.key())) {
+                return;
+            }
+            TransferHeader header = header(new OriginFetch(effect.key(), effect.grant()));
+            shell.after(0, () -> {
+                announce(header);
+                transfers.transfer(header.id()).ifPresent(transfer -> transfer.grown(header.chunkCount()));
+                transfers.tell((directory, now) -> directory.fetched(now, effect.key()));
+            });
+        }
+
+        @Override
+        public void fail(FetchEffect.Fail effect) {
+            FetchRequest request = waiting.remove(effect.key());
+            if (request != null && effect.fallback() == Fallback.REJOIN) {
+                shell.after(0, () -> request(request));
+            }
+        }
+
+        /** Nothing is held here for the core. */
+        @Override
+        public void forget(FetchEffect.Forget effect) {}
+
+        @Override
+        public void wake(FetchEffect.Wake effect) {
+            shell.after(effect.delayNanos(), () -> apply(core.tick(shell.now())));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
+import dev.banyan.overlay.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.link.LivenessSettings;
+import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.state.core.StateSettings;
+import dev.banyan.tree.attach.AttachSettings;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.member.BuilderSettings;
+import dev.banyan.tree.nice.NiceSettings;
+import dev.banyan.tree.sim.SimSettings;
+import java.time.Duration;
+
+/**
+ * What all nodes of a simulated group have in common.
+ *
+ * @param fanOut most children of a member
+ * @param builder who finds out which members are near
+ * @param group settings of the cores that nodes run
+ * @param membershipDelay how long after a crash the membership service drops the node
+ * @param contactsEvery between two looks of a node at the membership
+ */
+public record SimGroupSettings(
+        int fanOut,
+        AttachSettings attach,
+        BuilderSettings builder,
+        LivenessSettings liveness,
+        GroupCore.Settings group,
+        SimTransfers.Settings transfers,
+        SimSettings network,
+        Duration membershipDelay,
+        Duration contactsEvery) {
+    /** As {@code banyan.link.control-frame-limit}. */
+    private static final int STATE_MESSAGE_BYTES = 64 * 1024;
+
+    private static final Duration MEMBERSHIP_DELAY = Duration.ofSeconds(10);
+    private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
+    private static final SimDisk.Rates DISK = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
+
+    /** The settings of NICE. */
+    public NiceSettings nice() {
+        return builder.nice();
+    }
+
+    /** Reads {@code banyan}: the settings of a real node, as far as a simulated one has them; errors name the full key. */
+    public static SimGroupSettings from(Section banyan, int fanOut) {
+        Section tree = banyan.section("tree");
+        SimSettings network = SimSettings.from(tree.section("sim"));
+        Section bulk = banyan.section("bulk");
+        Section live = banyan.section("live");
+        AttachSettings attach = AttachSettings.from(tree.section("attach"));
+        GroupCore.Settings group = new GroupCore.Settings(
+                DirectorySettings.from(bulk),
+                TransferSettings.from(bulk),
+                LiveSettings.from(live, attach.orphanGrace(), unsentLimitBytes(network)),
+                StateSettings.from(banyan.section("state"), STATE_MESSAGE_BYTES),
+                live.duration("leave-timeout"));
+        return new SimGroupSettings(
+                fanOut,
+                attach,
+                BuilderSettings.from(tree),
+                LivenessSettings.from(banyan.section("link").section("liveness")),
+                group,
+                new SimTransfers.Settings(DISK, network.linkBuffers().lowWaterBytes()),
+                network,
+                MEMBERSHIP_DELAY,
+                CONTACTS_EVERY);
+    }
+
+    /** More than the engine's low-water mark, since below it nobody is told that a link has drained. */
+    private static int unsentLimitBytes(SimSettings network) {
+        return (int) (2 * network.linkBuffers().lowWaterBytes());
+    }
+}

@@ -1,0 +1,438 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.group.core.LiveFeed;
+import dev.banyan.overlay.group.core.StreamHost;
+import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.live.core.LiveInspection;
+import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.StreamId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The live streams of a simulated node: the core, logs that know lengths only, and applications. */
+public final class SimLive {
+    /** What the scenario tells a node's applications. */
+    sealed interface Command {
+        /** Opens the publisher of that number. */
+        record Open(StreamId stream) implements Command {}
+
+        /** Says messages of so many bytes each. */
+        record Publish(StreamId stream, int messages, int bytes, boolean receipts) implements Command {}
+
+        /** Closes a publisher. */
+        record Close(StreamId stream) implements Command {}
+
+        /** Subscribes under that number. */
+        record Subscribe(long number, String topic, StartAt start, SlowPolicy policy) implements Command {}
+
+        /**
+         * Lets a subscriber take so much from now on.
+         *
+         * @param bytesPerSecond 0: nothing; {@link Long#MAX_VALUE}: all there is
+         */
+        record Pace(long number, long bytesPerSecond) implements Command {}
+    }
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    /** How long the turns of a node's loop take, one after the other. */
+    private static final long[] TURNS_NANOS = {0, 300_000, 0, 4_000_000};
+
+    private final SimShell shell;
+    private final GroupCore group;
+    private final SimTree tree;
+    private final SimLinks links;
+    private final StreamBook book;
+    private final ReceiptLedger receipts;
+    private final SimLogs logs = new SimLogs();
+    private final TreeMap<StreamId, SimPublisher> publishers = new TreeMap<>();
+    private final TreeMap<Long, App> apps = new TreeMap<>();
+    private final TreeMap<Long, SimWire.LiveData> handles = new TreeMap<>();
+    private final List<LiveEffect> events = new ArrayList<>();
+    private final Runner runner = new Runner();
+    private long turns;
+    private long lastHandle;
+    private boolean turnComes;
+    private boolean leaving;
+
+    private static final class App {
+        final SimSubscriber subscriber;
+        final String topic;
+        long bytesPerSecond = Long.MAX_VALUE;
+        long workedOff;
+        long waiting;
+        boolean working;
+
+        App(SimSubscriber subscriber, String topic) {
+            this.subscriber = subscriber;
+            this.topic = topic;
+        }
+    }
+
+    SimLive(SimShell shell, GroupCore group, SimTree tree, SimLinks links, StreamBook book, ReceiptLedger receipts) {
+        this.shell = shell;
+        this.group = group;
+        this.tree = tree;
+        this.links = links;
+        this.book = book;
+        this.receipts = receipts;
+    }
+
+    /** Carries out what the streams ask for. */
+    StreamHost host() {
+        return runner;
+    }
+
+    private LiveFeed streams() {
+        return group.streams(shell.now());
+    }
+
+    /** What invariants look at. */
+    LiveInspection inside() {
+        return new LiveInspection(streams().core());
+    }
+
+    /** The application that subscribed under that number. */
+    public Optional<SimSubscriber> subscriber(long number) {
+        return Optional.ofNullable(apps.get(number)).map(app -> app.subscriber);
+    }
+
+    /** All applications that subscribe, by number. */
+    public List<SimSubscriber> subscribers() {
+        return apps.values().stream().map(app -> app.subscriber).toList();
+    }
+
+    /** Whether an application here subscribes to the topic and is ready. */
+    boolean isReadyFor(String topic) {
+        for (App app : apps.values()) {
+            if (app.topic.equals(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The application that publishes that stream. */
+    public Optional<SimPublisher> publisher(StreamId stream) {
+        return Optional.ofNullable(publishers.get(stream));
+    }
+
+    /** What was told about slow neighbours and subscribers, and what was refused, in order. */
+    public List<LiveEffect> events() {
+        return List.copyOf(events);
+    }
+
+    /** What is wrong with what was delivered, or with the memory of a log; empty if nothing. */
+    Optional<String> wrong() {
+        for (App app : apps.values()) {
+            if (app.subscriber.wrong().isPresent()) {
+                return app.subscriber.wrong();
+            }
+        }
+        return receipts.wrong().or(() -> logs.wrong(inside()));
+    }
+
+    void drained(long link, long unsentBytes) {
+        int number = tree.number(link);
+        if (number != 0) {
+            tell((core, now) -> core.linkDrained(now, number, unsentBytes));
+        }
+    }
+
+    void received(int link, SimWire message) {
+        if (message instanceof SimWire.Live live) {
+            tell((core, now) -> core.frameReceived(now, link, live.frame()));
+        } else if (message instanceof SimWire.LiveData data) {
+            long handle = ++lastHandle;
+            handles.put(handle, data);
+            streams().add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
+            runSoon();
+        }
+    }
+
+    /** As the loop of a real node does, which reads all sockets before it goes on with what they brought: sooner or later. */
+    private void runSoon() {
+        if (!turnComes) {
+            turnComes = true;
+            shell.after(TURNS_NANOS[(int) (turns++ % TURNS_NANOS.length)], () -> {
+                turnComes = false;
+                streams().run(shell.now());
+            });
+        }
+    }
+
+    /** Publishers take nothing more; what they were given still goes into the logs. */
+    void leave() {
+        leaving = true;
+        sayWhenClosed();
+    }
+
+    private void sayWhenClosed() {
+        if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
+            leaving = false;
+            publishers.values().forEach(publisher -> publisher.failed("the node leaves"));
+            shell.after(0, () -> group.publishersClosed(shell.now()));
+        }
+    }
+
+    /** The time for what they were given is over. */
+    void failPublishers() {
+        publishers.values().forEach(publisher -> publisher.failed("the node leaves"));
+    }
+
+    void command(Command command) {
+        if (command instanceof Command.Open open) {
+            publishers.put(open.stream(), new SimPublisher(open.stream()));
+            logs.begin(open.stream(), 0);
+            tell((core, now) -> core.publisherOpened(now, open.stream()));
+        } else if (command instanceof Command.Publish publish) {
+            publish(publish);
+        } else if (command instanceof Command.Close close) {
+            SimPublisher publisher = publishers.get(close.stream());
+            if (publisher != null) {
+                publisher.closing = true;
+                write(publisher);
+            }
+        } else if (command instanceof Command.Subscribe subscribe) {
+            apps.put(subscribe.number(), new App(new SimSubscriber(subscribe.number(), book), subscribe.topic()));
+            tell((core, now) ->
+                    core.subscribed(now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
+            tell((core, now) -> core.granted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
+        } else if (command instanceof Command.Pace pace) {
+            App app = apps.get(pace.number());
+            if (app != null) {
+                app.bytesPerSecond = pace.bytesPerSecond();
+                work(app);
+            }
+        }
+    }
+
+    private void publish(Command.Publish publish) {
+        SimPublisher publisher = publishers.get(publish.stream());
+        if (publisher == null || leaving || publisher.failure().isPresent()) {
+            return;
+        }
+        for (int i = 0; i < publish.messages(); i++) {
+            var end = book.add(publish.stream(), publish.bytes());
+            publisher.say(end);
+            if (publish.receipts()) {
+                publisher.receiptAsked();
+                receipts.published(publish.stream(), end.number(), end.offset());
+                tell((core, now) -> core.receiptAsked(now, publish.stream(), end.number(), end.offset()));
+            }
+        }
+        write(publisher);
+    }
+
+    private void write(SimPublisher publisher) {
+        long bytes = publisher.takeWritable();
+        if (bytes > 0) {
+            logs.append(publisher.stream, bytes);
+            long have = logs.have(publisher.stream);
+            Position last = book.boundary(publisher.stream, have);
+            long nextEnd = book.nextEnd(publisher.stream, have);
+            streams().appended((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
+            streams().run(shell.now());
+        }
+        if (publisher.closing && publisher.waitingBytes() == 0) {
+            publisher.closing = false;
+            tell((core, now) -> core.publisherClosed(now, publisher.stream));
+        }
+        sayWhenClosed();
+    }
+
+    /** The application works off what it was given, and takes more. */
+    private void work(App app) {
+        if (app.working || app.bytesPerSecond == 0 || app.waiting == 0) {
+            return;
+        }
+        if (app.bytesPerSecond == Long.MAX_VALUE) {
+            done(app, app.waiting);
+            return;
+        }
+        long bytes = Math.min(app.waiting, Math.max(1, app.bytesPerSecond / 10));
+        app.working = true;
+        shell.after(bytes * SECOND_NANOS / app.bytesPerSecond, () -> {
+            app.working = false;
+            done(app, bytes);
+            work(app);
+        });
+    }
+
+    private void done(App app, long bytes) {
+        app.waiting -= bytes;
+        app.workedOff += bytes;
+        long grant = app.workedOff + SimSubscriber.AHEAD_BYTES;
+        shell.after(0, () -> tell((core, now) -> core.granted(now, app.subscriber.number, grant)));
+    }
+
+    private void tell(LiveFeed.Call input) {
+        streams().tell(shell.now(), input);
+    }
+
+    private final class Runner implements StreamHost {
+        @Override
+        public void settled() {
+            // Links take what they are given.
+        }
+
+        @Override
+        public void sendFrame(LiveEffect.SendFrame effect) {
+            SimWire.Live message = new SimWire.Live(effect.frame());
+            send(effect.link(), message, message.bytes());
+        }
+
+        @Override
+        public void sendData(LiveEffect.SendData effect) {
+            logs.check(effect.stream(), effect.from(), effect.bytes());
+            SimWire.LiveData data = new SimWire.LiveData(effect.alias(), effect.from(), effect.bytes());
+            send(effect.link(), data, data.wireBytes());
+        }
+
+        private void send(int number, Object message, int bytes) {
+            long link = tree.link(number);
+            if (link != 0) {
+                links.send(link, message, bytes);
+            }
+        }
+
+        @Override
+        public void append(LiveEffect.Append effect) {
+            SimWire.LiveData data = handles.remove(effect.handle());
+            if (data == null || data.bytes() != effect.skip() + effect.bytes()) {
+                throw new IllegalStateException("appends what did not come: " + effect);
+            }
+            logs.appendAt(effect.stream(), data.from() + effect.skip(), effect.bytes());
+            long have = logs.have(effect.stream());
+            Position last = book.boundary(effect.stream(), have);
+            long nextEnd = book.nextEnd(effect.stream(), have);
+            streams().appended((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
+        }
+
+        @Override
+        public void drop(LiveEffect.Drop effect) {
+            handles.remove(effect.handle());
+        }
+
+        @Override
+        public void restart(LiveEffect.Restart effect) {
+            logs.begin(effect.stream(), effect.at().offset());
+        }
+
+        @Override
+        public void release(LiveEffect.Release effect) {
+            logs.release(effect.stream(), effect.below());
+        }
+
+        @Override
+        public void discard(LiveEffect.Discard effect) {
+            logs.discard(effect.stream());
+        }
+
+        @Override
+        public void publisherMay(LiveEffect.PublisherMay effect) {
+            SimPublisher publisher = publishers.get(effect.stream());
+            if (publisher != null) {
+                publisher.mayUntil = effect.until();
+                shell.after(0, () -> write(publisher));
+            }
+        }
+
+        @Override
+        public void publisherFailed(LiveEffect.PublisherFailed effect) {
+            publisher(effect.stream()).ifPresent(publisher -> publisher.failed(effect.reason()));
+        }
+
+        @Override
+        public void receiptReady(LiveEffect.ReceiptReady effect) {
+            publisher(effect.stream()).ifPresent(publisher -> publisher.receipt(effect));
+            receipts.received(effect);
+        }
+
+        @Override
+        public void audienceChanged(LiveEffect.AudienceChanged effect) {
+            publisher(effect.stream()).ifPresent(publisher -> publisher.audience(effect.members()));
+        }
+
+        @Override
+        public void subscriptionFailed(LiveEffect.SubscriptionFailed effect) {
+            events.add(effect);
+        }
+
+        @Override
+        public void subscriptionReady(LiveEffect.SubscriptionReady effect) {
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.ready(shell.now()));
+        }
+
+        @Override
+        public void streamStarted(LiveEffect.StreamStarted effect) {
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.started(effect));
+        }
+
+        @Override
+        public void deliver(LiveEffect.Deliver effect) {
+            logs.check(effect.stream(), effect.from(), effect.bytes());
+            App app = apps.get(effect.subscription());
+            if (app != null) {
+                app.subscriber.delivered(effect);
+                app.waiting += effect.bytes();
+                work(app);
+            }
+        }
+
+        @Override
+        public void gapFound(LiveEffect.GapFound effect) {
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.gap(effect));
+        }
+
+        @Override
+        public void streamEnded(LiveEffect.StreamEnded effect) {
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.ended(effect.stream()));
+        }
+
+        @Override
+        public void subscriptionCut(LiveEffect.SubscriptionCut effect) {
+            events.add(effect);
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::cut);
+            shell.after(0, () -> tell((core, now) -> core.unsubscribed(now, effect.subscription())));
+        }
+
+        @Override
+        public void neighbourDemoted(LiveEffect.NeighbourDemoted effect) {
+            events.add(effect);
+        }
+
+        @Override
+        public void streamResumed(LiveEffect.StreamResumed effect) {}
+
+        @Override
+        public void subscriberDemoted(LiveEffect.SubscriberDemoted effect) {
+            events.add(effect);
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::demoted);
+        }
+
+        @Override
+        public void receiverBlocks(LiveEffect.ReceiverBlocks effect) {
+            events.add(effect);
+        }
+
+        @Override
+        public void demotedHere(LiveEffect.DemotedHere effect) {
+            events.add(effect);
+        }
+
+        @Override
+        public void refused(LiveEffect.Refused effect) {
+            events.add(effect);
+        }
+
+        @Override
+        public void failLink(LiveEffect.FailLink effect) {
+            throw new IllegalStateException("a peer is said to break the protocol: " + effect.detail());
+        }
+    }
+}

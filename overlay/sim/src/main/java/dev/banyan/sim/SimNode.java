@@ -1,0 +1,391 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.group.core.StreamHost;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.LivenessSettings;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.attach.AttachMessage;
+import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.attach.BeaconStream;
+import dev.banyan.tree.member.BuilderCore;
+import dev.banyan.tree.protocol.Input;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.sim.SimEffect;
+import dev.banyan.tree.sim.SimEvent;
+import dev.banyan.tree.sim.SimProcess;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One simulated node: hosts the {@link GroupCore} of real nodes. Links, disk and time are simulated. This class only says whose an event
+ * is.
+ */
+public final class SimNode implements SimProcess {
+    /** Hears what happens at a node; called within the event that causes it. */
+    @FunctionalInterface
+    public interface Observer {
+        /** The tree changed at that node. */
+        void changed(long nowNanos, NodeId node, TreeEvent event);
+    }
+
+    /** Lets the node send a file. */
+    record SendFile(long fileBytes, int chunkBytes, int stripes, Takers takers) {}
+
+    /** Lets the node send a stream. */
+    record SendStream(SimProducer producer, int chunkBytes, int stripes) {}
+
+    /** The node asks all members. @param members names of those that are to answer */
+    record Ask(StateMessage.Asked question, List<String> members) {}
+
+    /** The node writes its value in a table; without bytes it removes it. */
+    record PutValue(String table, Optional<Value> value) {}
+
+    /**
+     * A client of the node wants content from outside the group.
+     *
+     * @param forAll whether all members are to get it, if this node fetches it
+     */
+    record WantContent(String key, boolean forAll) {}
+
+    /**
+     * What all nodes of a group share.
+     *
+     * @param calm whether the network is
+     * @param beacons carries beacons while it is
+     * @param addresses the index in the engine of each node that ever was
+     * @param lives makes the applications of a node that publishes, subscribes or relays
+     * @param sizes counts the bytes of what nodes say
+     * @param origin has what clients of nodes want from outside the group
+     * @param values hears what nodes know of each other's values
+     */
+    record Surroundings(
+            Observer observer,
+            BooleanSupplier calm,
+            SimTree.Beacons beacons,
+            ToIntFunction<NodeId> addresses,
+            Function<SimNode, SimLive> lives,
+            WireSizes sizes,
+            SimOrigin origin,
+            Supplier<SimValues> values) {}
+
+    private final SimShell shell;
+    private final SimTree tree;
+    private final SimLinks links;
+    private final SimTransfers transfers;
+    private final GroupCore group;
+    private final EventHandler events = new EventHandler();
+    private final List<NodeId> contacts;
+    private final Surroundings surroundings;
+    /** From whom a stream of beacons is carried here; null if beacons come as messages. */
+    private @Nullable SimNode carrier;
+
+    private long turnsSeen;
+    private boolean placeTouched;
+    /** Only where somebody publishes, subscribes or relays, so that large groups without streams cost nothing. */
+    private @Nullable SimLive live;
+
+    /** @param contacts the group when this node starts, oldest first, itself included */
+    SimNode(
+            Member self,
+            BuilderCore builder,
+            Attachment attachment,
+            SimGroupSettings settings,
+            List<NodeId> contacts,
+            RandomGenerator random,
+            Surroundings surroundings) {
+        this.contacts = List.copyOf(contacts);
+        this.surroundings = surroundings;
+        this.shell = new SimShell(self.id(), surroundings.sizes());
+        LivenessSettings liveness = settings.liveness();
+        this.links = new SimLinks(shell, liveness, surroundings.calm());
+        this.tree = new SimTree(shell, this, builder, links, surroundings.beacons(), surroundings.addresses());
+        this.group = new GroupCore(self, attachment, settings.group(), tree, this::newLive);
+        this.transfers = new SimTransfers(shell, group, links, settings, random, surroundings.origin());
+    }
+
+    private StreamHost newLive() {
+        SimLive there = surroundings.lives().apply(this);
+        live = there;
+        return there.host();
+    }
+
+    /** The node's live streams; from the first call on there are some. */
+    public SimLive live() {
+        group.streams(shell.now());
+        return Objects.requireNonNull(live, "made with the streams");
+    }
+
+    /** The node leaves: its publishers end, if it has any. */
+    void leavePublishers() {
+        if (live != null) {
+            live.leave();
+        }
+    }
+
+    /** What is wrong with the node's live streams; empty if nothing. */
+    Optional<String> wrongWithStreams() {
+        return live == null ? Optional.empty() : live.wrong();
+    }
+
+    SimLive newLive(StreamBook book, ReceiptLedger receipts) {
+        return new SimLive(shell, group, tree, links, book, receipts);
+    }
+
+    /** Whether an application here subscribes to the topic and is ready. */
+    boolean isReadyFor(String topic) {
+        return live != null && live.isReadyFor(topic);
+    }
+
+    /** Who this node is. */
+    public NodeId id() {
+        return shell.id;
+    }
+
+    GroupCore group() {
+        return group;
+    }
+
+    /** This node's place in the tree. */
+    public Attachment attachment() {
+        return group.attachment();
+    }
+
+    /** Of this node in the engine. */
+    int index() {
+        return shell.index;
+    }
+
+    /** Hears that stream from that node on; see {@link Attachment#hear}. */
+    boolean hear(BeaconStream stream, SimNode from) {
+        boolean news = attachment().hear(stream, from.id(), from.attachment().delayNanos());
+        if (news) {
+            carrier = from;
+        }
+        return news;
+    }
+
+    /** Whether that node carries a stream here. */
+    boolean isCarriedBy(SimNode node) {
+        return carrier == node;
+    }
+
+    /** Hears no stream any more; returns who carried it here, null if nobody did. */
+    @Nullable
+    SimNode leaveStream() {
+        SimNode former = carrier;
+        carrier = null;
+        attachment().leaveStream();
+        return former;
+    }
+
+    /** All to whom this node has an open tree link. */
+    void forEachTreePeer(SimTree.PeerVisitor visitor) {
+        tree.forEachPeer(visitor);
+    }
+
+    /** The node's transfers. */
+    public SimTransfers transfers() {
+        return transfers;
+    }
+
+    SimValues values() {
+        return surroundings.values().get();
+    }
+
+    void changed(TreeEvent event) {
+        surroundings.observer().changed(shell.now(), shell.id, event);
+    }
+
+    @Override
+    public List<SimEffect> handle(long nowNanos, SimEvent event) {
+        shell.begin(nowNanos);
+        if (event instanceof SimEvent.Datagram datagram) {
+            // Nearly all are, and a visit takes them to an object more.
+            received((SimWire.Mail) datagram.message());
+        } else {
+            event.accept(events);
+        }
+        tree.tick();
+        links.tick();
+        if (group.nextWakeNanos() <= nowNanos) {
+            group.tick(nowNanos);
+        }
+        transfers.tick();
+        while (shell.doWhatIsDue()) {
+            // What was done may have made more due.
+        }
+        long turns = attachment().placeTurns();
+        placeTouched = turns != turnsSeen;
+        turnsSeen = turns;
+        if (placeTouched && carrier != null && attachment().stream() == null) {
+            surroundings.beacons().left(this);
+        }
+        return shell.takeEffects();
+    }
+
+    /** Whether the last event concerned this node's place in the tree, so that it may be another now. */
+    boolean isPlaceTouched() {
+        return placeTouched;
+    }
+
+    private void received(SimWire.Mail mail) {
+        if (!mail.to().equals(shell.id)) {
+            return;
+        }
+        if (mail.message() instanceof AttachMessage) {
+            group.mail(shell.now(), mail.from(), mail.message());
+        } else {
+            tree.build(new Input.Received(mail.from(), mail.message()));
+        }
+    }
+
+    @Override
+    public long nextWakeNanos() {
+        long next = Math.min(tree.nextWakeNanos(), links.nextWakeNanos());
+        next = Math.min(next, group.nextWakeNanos());
+        return Math.min(Math.min(next, transfers.nextWakeNanos()), shell.nextWakeNanos());
+    }
+
+    @Override
+    public void disturbed(long nowNanos) {
+        links.disturbed(nowNanos);
+        surroundings.beacons().left(this);
+    }
+
+    private final class EventHandler implements SimEvent.Visitor<Boolean> {
+        @Override
+        public Boolean started(SimEvent.Started event) {
+            know(contacts);
+            return true;
+        }
+
+        private void know(List<NodeId> oldestFirst) {
+            tree.build(new Input.ContactsChanged(oldestFirst));
+            group.contacts(shell.now(), oldestFirst);
+        }
+
+        @Override
+        public Boolean datagram(SimEvent.Datagram event) {
+            received((SimWire.Mail) event.message());
+            return true;
+        }
+
+        @Override
+        public Boolean linkRequested(SimEvent.LinkRequested event) {
+            SimWire.Hello hello = (SimWire.Hello) event.hello();
+            if (!hello.to().equals(shell.id)) {
+                shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
+            } else if (hello.kind() instanceof LinkKind.Tree kind) {
+                tree.requested(event.link(), hello, kind);
+            } else if (hello.kind() instanceof LinkKind.Bulk kind) {
+                transfers.requested(event.link(), hello.from(), kind);
+            } else {
+                shell.refuse(event.link(), "no such links here");
+            }
+            return true;
+        }
+
+        @Override
+        public Boolean linkOpened(SimEvent.LinkOpened event) {
+            if (!tree.opened(event.link())) {
+                transfers.opened(event.link());
+            }
+            return true;
+        }
+
+        @Override
+        public Boolean linkRefused(SimEvent.LinkRefused event) {
+            gone(event.link(), "refused: " + event.reason(), false);
+            return true;
+        }
+
+        @Override
+        public Boolean linkClosed(SimEvent.LinkClosed event) {
+            gone(event.link(), event.cause(), event.processGone());
+            return true;
+        }
+
+        private void gone(long link, String cause, boolean processGone) {
+            if (!tree.closed(link, cause, processGone)) {
+                transfers.closed(link, processGone);
+            }
+        }
+
+        @Override
+        public Boolean linkMessage(SimEvent.LinkMessage event) {
+            links.received(event.link());
+            int number = tree.number(event.link());
+            if (event.message() instanceof SimWire.Ping ping) {
+                links.pinged(event.link(), ping);
+            } else if (number == 0) {
+                transfers.received(event.link(), event.message());
+            } else if (event.message() instanceof TreeMessage message) {
+                group.received(shell.now(), number, message);
+            } else if (event.message() instanceof SimWire.Directory directory) {
+                group.received(shell.now(), number, directory.message());
+            } else if (event.message() instanceof SimWire.State state) {
+                group.received(shell.now(), number, state.message());
+            } else {
+                live().received(number, (SimWire) event.message());
+            }
+            return true;
+        }
+
+        @Override
+        public Boolean linkDrained(SimEvent.LinkDrained event) {
+            transfers.drained(event.link(), event.unsentBytes());
+            if (live != null) {
+                live.drained(event.link(), event.unsentBytes());
+            }
+            return true;
+        }
+
+        @Override
+        public Boolean wake(SimEvent.Wake event) {
+            return true;
+        }
+
+        @Override
+        public Boolean command(SimEvent.Command event) {
+            if (event.command() instanceof Input.LeaveRequested) {
+                group.leave(shell.now());
+            } else if (event.command() instanceof Input.ContactsChanged changed) {
+                know(changed.oldestFirst());
+            } else if (event.command() instanceof Input.Received received) {
+                group.mail(shell.now(), received.from(), received.message());
+            } else if (event.command() instanceof SendFile file) {
+                transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.takers());
+            } else if (event.command() instanceof SendStream stream) {
+                transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
+            } else if (event.command() instanceof PutValue put) {
+                long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
+                group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
+                    throw new IllegalStateException(why);
+                });
+            } else if (event.command() instanceof Ask ask) {
+                group.ask(shell.now(), ask.question(), ask.members());
+            } else if (event.command() instanceof WantContent content) {
+                transfers.fetches().want(content.key(), content.forAll());
+            } else if (event.command() instanceof SimLive.Command command) {
+                live().command(command);
+            } else {
+                throw new IllegalArgumentException("a node knows no " + event.command());
+            }
+            return true;
+        }
+    }
+}

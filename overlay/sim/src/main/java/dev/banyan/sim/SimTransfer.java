@@ -1,0 +1,544 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.Bitmap;
+import dev.banyan.overlay.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.bulk.transfer.CoreInspection;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/** One file at one simulated node: the core with its bulk links, its memory and its file. */
+public final class SimTransfer implements SimLinks.Owner {
+    /** What the node is told by its transfers. */
+    interface Listener {
+        void linkOpened(TransferHeader header, NodeId peer);
+
+        void linkClosed(TransferHeader header, NodeId peer, TransferDirectory.Closing closing);
+
+        void linkDone(TransferHeader header, NodeId peer);
+
+        void linksWanted(TransferHeader header);
+
+        void streamEnds(TransferHeader header);
+
+        void progressed(TransferHeader header, MemberState state);
+
+        void measured(TransferHeader header, AccessRate rate);
+    }
+
+    private static final class Bulk {
+        final long link;
+        final int number;
+        final NodeId peer;
+        long writtenBytes;
+        final List<Integer> unsent = new ArrayList<>();
+
+        Bulk(long link, int number, NodeId peer) {
+            this.link = link;
+            this.number = number;
+            this.peer = peer;
+        }
+    }
+
+    /** Of every file: nothing here has content. */
+    private static final String DIGEST = "0".repeat(64);
+
+    private final SimShell shell;
+    private final SimLinks simLinks;
+    private final SimDisk disk;
+    /** What there was of the file; of fetched content, what there is. */
+    private final SimDisk.Leftover leftover;
+
+    private final RandomGenerator random;
+    private final TransferCore core;
+    private final CoreInspection inside;
+    private final boolean isSource;
+    private final long lowWaterBytes;
+    private final Listener listener;
+    private final EffectRunner runner = new EffectRunner();
+    private final TreeMap<Long, Bulk> byLink = new TreeMap<>();
+    private final TreeMap<Integer, Bulk> byNumber = new TreeMap<>();
+    private final TreeMap<Long, SimWire.Chunk> handles = new TreeMap<>();
+    private final BitSet inMemory = new BitSet();
+    private final BitSet inFile = new BitSet();
+    private long lastHandle;
+    private int lastNumber;
+    private long longestStallNanos;
+    private long lastChunkNanos = -1;
+    private long finishedNanos = -1;
+    /** At the source: so many chunks at the beginning are there. */
+    private int grownChunks;
+    /** A page that is to be made of more than that; -1 if there is none. */
+    private int awaitedPage = -1;
+    /** Whether this node knows what it has of the file. */
+    private boolean knowsItsCopy;
+    /** A whole file is there, and nothing of it has been wrong yet. */
+    private boolean comparing;
+    /** An earlier version is there, and waits for all pages. */
+    private boolean searching;
+
+    private int pagesKept;
+
+    SimTransfer(
+            SimShell shell,
+            SimLinks simLinks,
+            SimDisk disk,
+            SimDisk.Leftover leftover,
+            RandomGenerator random,
+            TransferCore core,
+            boolean isSource,
+            long lowWaterBytes,
+            Listener listener) {
+        this.shell = shell;
+        this.simLinks = simLinks;
+        this.disk = disk;
+        this.leftover = leftover;
+        this.grownChunks = core.header().grows() ? 0 : core.header().chunkCount();
+        this.random = random;
+        this.core = core;
+        this.inside = new CoreInspection(core);
+        this.isSource = isSource;
+        this.lowWaterBytes = lowWaterBytes;
+        this.listener = listener;
+    }
+
+    /**
+     * Begins: a receiver first looks what there is of the file on its disk.
+     *
+     * @param content whether all of the file came with its announcement
+     */
+    void begin(boolean content) {
+        if (isSource) {
+            knowsItsCopy = true;
+            shell.after(0, () -> carryOut(core.tick(shell.now())));
+        } else {
+            shell.after(disk.openNanos(), () -> opened(content));
+        }
+    }
+
+    private void opened(boolean content) {
+        TransferHeader header = core.header();
+        knowsItsCopy = true;
+        if (disk.keepsNothing()) {
+            carryOut(core.storeFailed(shell.now(), "no place for files"));
+        } else if (content) {
+            inFile.set(0, header.chunkCount());
+            carryOut(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+        } else if (disk.former().isPresent() && header.origin().isEmpty() && !header.isStream()) {
+            searching = true;
+            carryOut(core.mayHave(shell.now(), Bitmap.all(header.chunkCount())));
+            carryOut(core.pagesWanted(shell.now(), header.pageCount()));
+            carryOut(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+        } else {
+            comparing = leftover.finished();
+            carryOut(core.mayHave(
+                    shell.now(),
+                    comparing ? Bitmap.all(header.chunkCount()) : Bitmap.of(header.chunkCount(), leftover.chunks())));
+            carryOut(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+        }
+    }
+
+    /** Somebody has written to the file that was received: it cannot be given to others any more. */
+    public void spoilCopy() {
+        inFile.clear();
+    }
+
+    /** Other nodes to which a bulk link is open. */
+    public List<NodeId> linkedTo() {
+        return byLink.values().stream().map(bulk -> bulk.peer).toList();
+    }
+
+    /** The core, to be asked. */
+    public TransferCore core() {
+        return core;
+    }
+
+    /** The chunks this node has verified (a pure relay: has in memory). */
+    public Bitmap verifiedChunks() {
+        return inside.verifiedChunks();
+    }
+
+    /** Longest time between two chunks here, in nanoseconds; 0 before the second. */
+    public long longestStallNanos() {
+        return longestStallNanos;
+    }
+
+    /** Virtual time when the file had its name; -1 before. */
+    public long finishedNanos() {
+        return finishedNanos;
+    }
+
+    /** Chunks that lie in the file. */
+    public int storedChunks() {
+        return isSource ? core.header().chunkCount() : inFile.cardinality();
+    }
+
+    /** What is wrong with the node's memory; empty if nothing. */
+    Optional<String> overBound() {
+        if (inside.unstoredBytes() > core.windowBytes()) {
+            return Optional.of(core.header().id() + " has " + inside.unstoredBytes() + " bytes not stored, window "
+                    + core.windowBytes());
+        }
+        long held = 0;
+        for (int i = inMemory.nextSetBit(0); i >= 0; i = inMemory.nextSetBit(i + 1)) {
+            held += core.header().chunkLength(i);
+        }
+        return held > core.windowBytes()
+                ? Optional.of(core.header().id() + " holds " + held + " bytes, window " + core.windowBytes())
+                : Optional.empty();
+    }
+
+    private void carryOut(List<TransferEffect> effects) {
+        for (TransferEffect effect : effects) {
+            effect.accept(runner);
+        }
+    }
+
+    void planned(List<Optional<NodeId>> parents) {
+        carryOut(core.planned(shell.now(), parents));
+    }
+
+    void cancel(String reason) {
+        carryOut(core.cancelled(shell.now(), reason));
+    }
+
+    void tick() {
+        if (core.nextWakeNanos() <= shell.now()) {
+            carryOut(core.tick(shell.now()));
+        }
+    }
+
+    void opened(long link, NodeId peer, LinkRole role) {
+        closeLinksTo(peer, "replaced");
+        Bulk bulk = new Bulk(link, ++lastNumber, peer);
+        byLink.put(link, bulk);
+        byNumber.put(bulk.number, bulk);
+        simLinks.opened(link, this);
+        listener.linkOpened(core.header(), peer);
+        carryOut(core.linkOpened(shell.now(), bulk.number, peer, role));
+    }
+
+    boolean owns(long link) {
+        return byLink.containsKey(link);
+    }
+
+    void closed(long link, boolean lost) {
+        Bulk bulk = byLink.remove(link);
+        if (bulk != null) {
+            simLinks.closed(link);
+            byNumber.remove(bulk.number);
+            carryOut(core.linkClosed(shell.now(), bulk.number));
+            listener.linkClosed(core.header(), bulk.peer, closing(lost));
+        }
+    }
+
+    static TransferDirectory.Closing closing(boolean lost) {
+        return lost ? TransferDirectory.Closing.LOST : TransferDirectory.Closing.ORDERLY;
+    }
+
+    void closeLinksTo(NodeId peer, String reason) {
+        for (Bulk bulk : List.copyOf(byLink.values())) {
+            if (bulk.peer.equals(peer)) {
+                simLinks.close(bulk.link, reason);
+                closed(bulk.link, false);
+            }
+        }
+    }
+
+    void received(long link, Object message) {
+        Bulk bulk = byLink.get(link);
+        if (bulk == null) {
+            return;
+        }
+        if (message instanceof SimWire.Control control) {
+            carryOut(core.frameReceived(shell.now(), bulk.number, control.frame()));
+        } else if (message instanceof SimWire.Page page) {
+            carryOut(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
+        } else if (message instanceof SimWire.Chunk chunk) {
+            if (lastChunkNanos >= 0) {
+                longestStallNanos = Math.max(longestStallNanos, shell.now() - lastChunkNanos);
+            }
+            lastChunkNanos = shell.now();
+            handles.put(++lastHandle, chunk);
+            carryOut(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));
+        }
+    }
+
+    /** At the source: so many chunks at the beginning have been fetched. */
+    void grown(int chunks) {
+        grownChunks = chunks;
+        makeAwaitedPage();
+    }
+
+    /** At the source: the stream has so many bytes in all. */
+    void ended(long fileBytes) {
+        carryOut(core.streamEnded(shell.now(), BulkFrame.End.of(fileBytes, DIGEST)));
+    }
+
+    /** At the source: there will be no more. */
+    void brokeOff(String reason) {
+        carryOut(core.sourceFailed(shell.now(), reason));
+    }
+
+    private void makeAwaitedPage() {
+        int page = awaitedPage;
+        TransferHeader header = core.header();
+        if (page >= 0
+                && page < header.pageCount()
+                && header.firstChunk(page) + header.pageChunks(page) <= grownChunks) {
+            awaitedPage = -1;
+            long bytes = (long) header.pageChunks(page) * header.chunkBytes();
+            shell.after(disk.digestNanos(shell.now(), bytes), () -> carryOut(core.pageReady(shell.now(), page)));
+        }
+    }
+
+    /** The send buffer has emptied: what was written has left. */
+    void drained(long link, long unsentBytes) {
+        Bulk bulk = byLink.get(link);
+        if (bulk != null) {
+            bulk.writtenBytes = unsentBytes;
+            List<Integer> sent = List.copyOf(bulk.unsent);
+            bulk.unsent.clear();
+            sent.forEach(index -> carryOut(core.sendDone(shell.now(), bulk.number, index)));
+        }
+    }
+
+    @Override
+    public void rtt(long link, long nanos) {
+        // Transfers do not go by round trip times.
+    }
+
+    @Override
+    public void suspected(long link) {
+        suspected(link, true);
+    }
+
+    @Override
+    public void recovered(long link) {
+        suspected(link, false);
+    }
+
+    private void suspected(long link, boolean suspected) {
+        Bulk bulk = byLink.get(link);
+        if (bulk != null) {
+            carryOut(core.linkSuspected(shell.now(), bulk.number, suspected));
+        }
+    }
+
+    @Override
+    public void dead(long link) {
+        closed(link, true);
+    }
+
+    private void send(int number, Object message, int bytes) {
+        Bulk bulk = byNumber.get(number);
+        if (bulk != null) {
+            bulk.writtenBytes += bytes;
+            simLinks.send(bulk.link, message, bytes);
+        }
+    }
+
+    private final class EffectRunner implements TransferEffect.Visitor {
+        @Override
+        public void sendFrame(TransferEffect.SendFrame effect) {
+            if (!knowsItsCopy && !(effect.frame() instanceof BulkFrame.PureRelay)) {
+                throw new IllegalStateException(
+                        shell.id + " says " + effect.frame() + " before it knows what it has of " + core.header());
+            }
+            int bytes = SimWire.FRAME_BYTES + shell.sizes.bulk(effect.frame());
+            send(effect.link(), new SimWire.Control(effect.frame()), bytes);
+        }
+
+        @Override
+        public void sendPage(TransferEffect.SendPage effect) {
+            int bytes = core.header().pageBytes(effect.page());
+            int all = bytes + core.header().pageSumBytes(effect.page());
+            send(effect.link(), new SimWire.Page(effect.page(), bytes), SimWire.FRAME_BYTES + shell.sizes.page(all));
+        }
+
+        @Override
+        public void sendChunk(TransferEffect.SendChunk effect) {
+            int index = effect.index();
+            Bulk bulk = byNumber.get(effect.link());
+            if (bulk == null) {
+                return;
+            }
+            if (!isSource && !inMemory.get(index) && !inFile.get(index)) {
+                shell.after(0, () -> carryOut(core.sendFailed(shell.now(), effect.link(), index, "the file is gone")));
+                return;
+            }
+            int bytes = core.header().chunkLength(index);
+            boolean corrupt = disk.corruptChance() > 0 && random.nextDouble() < disk.corruptChance();
+            int wireBytes = SimWire.FRAME_BYTES + shell.sizes.chunk(bytes);
+            send(effect.link(), new SimWire.Chunk(index, bytes, corrupt), wireBytes);
+            if (bulk.writtenBytes > lowWaterBytes) {
+                bulk.unsent.add(index);
+            } else {
+                shell.after(0, () -> carryOut(core.sendDone(shell.now(), effect.link(), index)));
+            }
+        }
+
+        @Override
+        public void verify(TransferEffect.Verify effect) {
+            SimWire.Chunk chunk = handles.remove(effect.handle());
+            int index = effect.index();
+            if (chunk == null || inMemory.get(index) || inFile.get(index)) {
+                throw new IllegalStateException("chunk " + index + " is to be verified twice");
+            }
+            inMemory.set(index);
+            shell.after(disk.digestNanos(shell.now(), chunk.bytes()), () -> {
+                if (chunk.corrupt()) {
+                    inMemory.clear(index);
+                    carryOut(core.chunkRejected(shell.now(), index));
+                } else {
+                    carryOut(core.chunkVerified(shell.now(), index));
+                    if (effect.store()) {
+                        store(index, chunk.bytes());
+                    }
+                }
+            });
+        }
+
+        private void store(int index, int bytes) {
+            shell.after(disk.storeNanos(shell.now(), bytes), () -> {
+                if (!disk.store(bytes)) {
+                    carryOut(core.storeFailed(shell.now(), "No space left on device"));
+                    return;
+                }
+                if (!(core.memberState() instanceof MemberState.Failed)) {
+                    inMemory.clear(index);
+                    inFile.set(index);
+                    keep(index);
+                }
+                carryOut(core.chunkStored(shell.now(), index));
+            });
+        }
+
+        /** A copy of fetched content outlives its transfer. */
+        private void keep(int index) {
+            if (core.header().origin().isPresent()) {
+                leftover.chunks().set(index);
+            }
+        }
+
+        @Override
+        public void forget(TransferEffect.Forget effect) {
+            inMemory.clear(effect.index());
+        }
+
+        @Override
+        public void keepPage(TransferEffect.KeepPage effect) {
+            pagesKept++;
+            if (searching && pagesKept == core.header().pageCount()) {
+                searching = false;
+                shell.after(disk.compareNanos(shell.now(), core.header().fileBytes()), this::searched);
+            }
+            int first = core.header().firstChunk(effect.page());
+            int chunks = core.header().pageChunks(effect.page());
+            BitSet found = (BitSet) leftover.chunks().clone();
+            found.clear(0, first);
+            found.clear(first + chunks, Math.max(first + chunks, found.length()));
+            if (!isSource && (comparing || !found.isEmpty())) {
+                long bytes = (long) chunks * core.header().chunkBytes();
+                shell.after(disk.compareNanos(shell.now(), bytes), () -> found(found, chunks));
+            }
+        }
+
+        private void searched() {
+            found(disk.former().orElseThrow(), core.header().chunkCount());
+            carryOut(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+        }
+
+        /** The core is also told of those that have come meanwhile. */
+        private void found(BitSet chunks, int expected) {
+            if (!(core.memberState() instanceof MemberState.Failed)) {
+                chunks.stream().filter(core::lacks).forEach(inFile::set);
+            }
+            carryOut(core.chunksFound(shell.now(), Bitmap.of(core.header().chunkCount(), chunks)));
+            if (comparing && chunks.cardinality() < expected) {
+                comparing = false;
+                carryOut(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+            }
+        }
+
+        @Override
+        public void drop(TransferEffect.Drop effect) {
+            handles.remove(effect.handle());
+        }
+
+        @Override
+        public void makePage(TransferEffect.MakePage effect) {
+            awaitedPage = effect.page();
+            makeAwaitedPage();
+        }
+
+        @Override
+        public void finish(TransferEffect.Finish effect) {
+            if (inFile.cardinality() != core.header().chunkCount()) {
+                throw new IllegalStateException("the file is finished with " + inFile.cardinality() + " of "
+                        + core.header().chunkCount() + " chunks");
+            }
+            shell.after(disk.finishNanos(), () -> {
+                finishedNanos = shell.now();
+                carryOut(core.finished(shell.now()));
+            });
+        }
+
+        @Override
+        public void abandonFile(TransferEffect.AbandonFile effect) {
+            inFile.clear();
+        }
+
+        @Override
+        public void streamEnds(TransferEffect.StreamEnds effect) {
+            shell.after(0, () -> listener.streamEnds(core.header()));
+        }
+
+        @Override
+        public void closeLink(TransferEffect.CloseLink effect) {
+            Bulk bulk = byNumber.remove(effect.link());
+            if (bulk != null) {
+                byLink.remove(bulk.link);
+                simLinks.close(bulk.link, effect.reason());
+                TransferDirectory.Closing closing = effect.cause().isPeersFault()
+                        ? TransferDirectory.Closing.PEER_AT_FAULT
+                        : TransferDirectory.Closing.ORDERLY;
+                shell.after(0, () -> listener.linkClosed(core.header(), bulk.peer, closing));
+            }
+        }
+
+        @Override
+        public void linkDone(TransferEffect.LinkDone effect) {
+            Bulk bulk = byNumber.get(effect.link());
+            if (bulk != null) {
+                shell.after(0, () -> listener.linkDone(core.header(), bulk.peer));
+            }
+        }
+
+        @Override
+        public void linksWanted(TransferEffect.LinksWanted effect) {
+            shell.after(0, () -> listener.linksWanted(core.header()));
+        }
+
+        @Override
+        public void measured(TransferEffect.Measured effect) {
+            shell.after(0, () -> listener.measured(core.header(), effect.rate()));
+        }
+
+        @Override
+        public void progressed(TransferEffect.Progressed effect) {
+            shell.after(0, () -> listener.progressed(core.header(), effect.state()));
+        }
+    }
+}

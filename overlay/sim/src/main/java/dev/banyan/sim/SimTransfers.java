@@ -1,0 +1,354 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.sim.SimEffect;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a simulated node: one {@link SimTransfer} for each transfer that its group has begun, and the links of these. */
+public final class SimTransfers implements SimTransfer.Listener {
+    /**
+     * What all nodes have in common.
+     *
+     * @param lowWaterBytes of the network's send buffers
+     */
+    public record Settings(SimDisk.Rates disk, long lowWaterBytes) {}
+
+    private record Dial(TransferId id, NodeId peer) {}
+
+    /** So long a node takes to make a plan. */
+    private static final long PLANNING_NANOS = 1_000_000;
+
+    private final SimShell shell;
+    private final GroupCore group;
+    private final SimLinks links;
+    private final Settings settings;
+    private final RandomGenerator random;
+    private final SimDisk disk;
+    private final TreeMap<TransferId, SimTransfer> transfers = new TreeMap<>();
+    private final TreeMap<Long, Dial> dials = new TreeMap<>();
+    private final SimFetches fetches;
+    private final int inlineMax;
+    private int sendCount;
+    private @Nullable Hook hook;
+
+    /**
+     * The hook of a node.
+     *
+     * @param nanos how long it runs
+     */
+    private record Hook(long nanos, HookRun end) {}
+
+    SimTransfers(
+            SimShell shell,
+            GroupCore group,
+            SimLinks links,
+            SimGroupSettings settings,
+            RandomGenerator random,
+            SimOrigin origin) {
+        this.shell = shell;
+        this.group = group;
+        this.links = links;
+        this.settings = settings.transfers();
+        this.random = random;
+        this.disk = new SimDisk(this.settings.disk());
+        this.inlineMax = settings.group().directory().inlineMax();
+        this.fetches = new SimFetches(shell, origin, this);
+    }
+
+    /** The node's disk, to let it fail. */
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /** From now on the node runs a hook for each file that it has got, for so long and with that end. */
+    public void runHooks(long nanos, HookRun end) {
+        hook = new Hook(nanos, end);
+    }
+
+    /** What the node fetches from outside the group. */
+    public SimFetches fetches() {
+        return fetches;
+    }
+
+    /** The transfer at this node, also when it is over. */
+    public Optional<SimTransfer> transfer(TransferId id) {
+        return Optional.ofNullable(transfers.get(id));
+    }
+
+    /** At the source: who has the file. */
+    public Optional<TransferOutcome> outcome(TransferId id) {
+        return group.outcome(id);
+    }
+
+    /** What is wrong with the memory of a transfer; empty if nothing. */
+    Optional<String> overBound() {
+        if (transfers.isEmpty()) {
+            return Optional.empty();
+        }
+        for (SimTransfer transfer : transfers.values()) {
+            Optional<String> wrong = transfer.overBound();
+            if (wrong.isPresent()) {
+                return wrong;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The name of the transfer that this node will begin next. */
+    TransferId nextId() {
+        return new TransferId(shell.id.name(), shell.id.incarnation(), sendCount + 1);
+    }
+
+    TransferId takeId() {
+        TransferId id = nextId();
+        sendCount++;
+        return id;
+    }
+
+    /** Begins to send a file. */
+    void send(long fileBytes, int chunkBytes, int stripes, Takers takers) {
+        TransferId id = takeId();
+        TransferHeader header = new TransferHeader(
+                id,
+                shell.id,
+                "file-" + sendCount,
+                fileBytes,
+                FileTraits.UNKNOWN,
+                chunkBytes,
+                stripes,
+                Optional.of(takers));
+        Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
+                ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
+                : Optional.empty();
+        tell((directory, now) -> directory.send(now, header, 0, content));
+    }
+
+    /** Begins to send a stream. */
+    void send(SimProducer producer, int chunkBytes, int stripes) {
+        TransferId id = takeId();
+        TransferHeader header = new TransferHeader(
+                id,
+                shell.id,
+                "file-" + sendCount,
+                producer.mostBytes(),
+                FileTraits.UNKNOWN,
+                chunkBytes,
+                stripes,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(producer.mostBytes()));
+        tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
+        // Begun by the effects of that.
+        shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
+    }
+
+    void tell(TransferDirectory.Call call) {
+        group.transfer(shell.now(), call);
+    }
+
+    void tick() {
+        if (!transfers.isEmpty()) {
+            transfers.values().forEach(SimTransfer::tick);
+        }
+    }
+
+    long nextWakeNanos() {
+        long next = Long.MAX_VALUE;
+        if (!transfers.isEmpty()) {
+            for (SimTransfer transfer : transfers.values()) {
+                next = Math.min(next, transfer.core().nextWakeNanos());
+            }
+        }
+        return next;
+    }
+
+    // ---- links
+
+    void requested(long link, NodeId from, LinkKind.Bulk kind) {
+        SimTransfer transfer = transfers.get(TransferId.parse(kind.transferId()));
+        Optional<LinkRole> role = transfer == null
+                ? Optional.empty()
+                : group.roleOnBulkLink(transfer.core().header(), from);
+        if (transfer == null || role.isEmpty()) {
+            shell.refuse(link, "not a transfer with a neighbour");
+            return;
+        }
+        shell.welcome(link);
+        transfer.opened(link, from, role.get());
+    }
+
+    void opened(long link) {
+        Dial dial = dials.remove(link);
+        SimTransfer transfer = dial == null ? null : transfers.get(dial.id());
+        if (dial == null || transfer == null) {
+            shell.add(new SimEffect.CloseLink(link, "no longer wanted"));
+        } else {
+            transfer.opened(link, dial.peer(), LinkRole.PARENT);
+        }
+    }
+
+    void closed(long link, boolean processGone) {
+        Dial dial = dials.remove(link);
+        if (dial != null) {
+            TransferDirectory.Closing closing = SimTransfer.closing(processGone);
+            tell((directory, now) -> directory.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
+        } else {
+            owner(link).ifPresent(t -> t.closed(link, processGone));
+        }
+    }
+
+    void received(long link, Object message) {
+        owner(link).ifPresent(t -> t.received(link, message));
+    }
+
+    void drained(long link, long unsentBytes) {
+        owner(link).ifPresent(t -> t.drained(link, unsentBytes));
+    }
+
+    private Optional<SimTransfer> owner(long link) {
+        for (SimTransfer transfer : transfers.values()) {
+            if (transfer.owns(link)) {
+                return Optional.of(transfer);
+            }
+        }
+        return Optional.empty();
+    }
+
+    // ---- news of transfers
+
+    @Override
+    public void linkOpened(TransferHeader header, NodeId peer) {
+        tell((directory, now) -> directory.bulkLinkOpened(now, header.id(), peer));
+    }
+
+    @Override
+    public void linkClosed(TransferHeader header, NodeId peer, TransferDirectory.Closing closing) {
+        tell((directory, now) -> directory.bulkLinkClosed(now, header.id(), peer, closing));
+    }
+
+    @Override
+    public void linkDone(TransferHeader header, NodeId peer) {
+        tell((directory, now) -> directory.bulkLinkDone(now, header.id(), peer));
+    }
+
+    @Override
+    public void linksWanted(TransferHeader header) {
+        tell((directory, now) -> directory.bulkLinksWanted(now, header.id()));
+    }
+
+    @Override
+    public void streamEnds(TransferHeader header) {
+        tell((directory, now) -> directory.streamEnded(now, header.id()));
+    }
+
+    @Override
+    public void progressed(TransferHeader header, MemberState state) {
+        Hook run = hook;
+        if (run != null && state instanceof MemberState.Verified) {
+            tellHook(header.id(), HookRun.UNDER_WAY);
+            shell.after(run.nanos(), () -> tellHook(header.id(), run.end()));
+            return;
+        }
+        tell((directory, now) -> directory.localState(now, header.id(), state));
+        if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
+            header.origin().ifPresent(fetch -> fetches.completed(header));
+        }
+    }
+
+    private void tellHook(TransferId id, HookRun run) {
+        tell((directory, now) -> directory.localState(now, id, new MemberState.Verified(Optional.of(run))));
+    }
+
+    @Override
+    public void measured(TransferHeader header, AccessRate rate) {
+        tell((directory, now) -> directory.measured(now, header.id(), rate));
+    }
+
+    // ---- what the group asks for
+
+    void start(DirectoryEffect.Start effect) {
+        effect.header().origin().ifPresent(fetch -> fetches.started(effect.header()));
+        SimTransfer transfer = new SimTransfer(
+                shell,
+                links,
+                disk,
+                leftover(effect.header()),
+                random,
+                group.newTransfer(effect),
+                effect.learntFrom().isEmpty(),
+                settings.lowWaterBytes(),
+                this);
+        transfers.put(effect.header().id(), transfer);
+        transfer.begin(effect.content().isPresent());
+    }
+
+    /** A copy of fetched content is there for whoever fetches the rest. */
+    private SimDisk.Leftover leftover(TransferHeader header) {
+        return header.origin()
+                .map(fetch -> new SimDisk.Leftover(fetches.copy(fetch.key()), false))
+                .orElseGet(disk::leftover);
+    }
+
+    void openBulkLink(TransferId id, NodeId peer) {
+        long link = shell.newLink();
+        dials.put(link, new Dial(id, peer));
+        shell.dial(link, SimNames.index(peer), new SimWire.Hello(shell.id, peer, new LinkKind.Bulk(id.toString())));
+    }
+
+    void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+        dials.entrySet().removeIf(dial -> {
+            boolean unwanted = dial.getValue().equals(new Dial(effect.id(), effect.peer()));
+            if (unwanted) {
+                shell.add(new SimEffect.CloseLink(dial.getKey(), "no neighbour any more"));
+            }
+            return unwanted;
+        });
+        SimTransfer transfer = transfers.get(effect.id());
+        if (transfer != null) {
+            shell.after(0, () -> transfer.closeLinksTo(effect.peer(), "no neighbour any more"));
+        }
+    }
+
+    void makePlan(DirectoryEffect.MakePlan effect) {
+        effect.job().run();
+        shell.after(PLANNING_NANOS, () -> tell((directory, now) -> directory.planMade(now, effect.id(), effect.job())));
+    }
+
+    void planned(DirectoryEffect.Planned effect) {
+        later(effect.id(), transfer -> transfer.planned(effect.parents()));
+    }
+
+    void end(DirectoryEffect.End effect) {
+        transfer(effect.id())
+                .map(transfer -> transfer.core().header())
+                .filter(header -> header.origin().isPresent())
+                .ifPresent(header -> fetches.ended(header, effect));
+        later(effect.id(), transfer -> transfer.cancel(effect.reason()));
+    }
+
+    private void later(TransferId id, Consumer<SimTransfer> action) {
+        SimTransfer transfer = transfers.get(id);
+        if (transfer != null) {
+            shell.after(0, () -> action.accept(transfer));
+        }
+    }
+}

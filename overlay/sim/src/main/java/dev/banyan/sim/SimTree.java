@@ -1,0 +1,425 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.core.GroupActions;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.attach.AttachMessage;
+import dev.banyan.tree.member.BuilderCore;
+import dev.banyan.tree.protocol.BuilderEffects;
+import dev.banyan.tree.protocol.Effect;
+import dev.banyan.tree.protocol.Input;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.sim.SimEffect;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The builder and the tree links of a simulated node; carries out what its group asks of them. */
+final class SimTree implements GroupActions, SimLinks.Owner {
+    /** Carries beacons to children over resting links, and on from there. */
+    interface Beacons {
+        /** The beacon leaves that node for its child now. */
+        void carry(NodeId from, NodeId child, AttachMessage.Beacon beacon);
+
+        /** With the next beacon a node that hears a stream has something to tell its children: one is new, or its delay is. */
+        void tellChildren(int node);
+
+        /** The node no longer hears the stream that was carried to it. */
+        void left(SimNode node);
+    }
+
+    /** Is told of the other end of a link. */
+    interface PeerVisitor {
+        /** @param index of the peer in the engine */
+        void visit(NodeId peer, int index);
+    }
+
+    /** A link as the group, by number, and as the engine knows it. */
+    private static final class At {
+        final int number;
+        final long link;
+        final NodeId peer;
+        /** Of the peer in the engine. */
+        final int index;
+
+        boolean open;
+
+        At(int number, long link, NodeId peer) {
+            this.number = number;
+            this.link = link;
+            this.peer = peer;
+            this.index = SimNames.index(peer);
+        }
+    }
+
+    private final SimShell shell;
+    private final SimNode node;
+    private final BuilderCore builder;
+    private final SimLinks simLinks;
+    private final Beacons beacons;
+    private final ToIntFunction<NodeId> addresses;
+    private final FromBuilder fromBuilder = new FromBuilder();
+    private final TreeMap<NodeId, Long> offers = new TreeMap<>();
+    /** A handful, looked through for every message. */
+    private final List<At> links = new ArrayList<>(4);
+
+    /** @param addresses the index in the engine of each node that ever was */
+    SimTree(
+            SimShell shell,
+            SimNode node,
+            BuilderCore builder,
+            SimLinks simLinks,
+            Beacons beacons,
+            ToIntFunction<NodeId> addresses) {
+        this.shell = shell;
+        this.node = node;
+        this.builder = builder;
+        this.simLinks = simLinks;
+        this.beacons = beacons;
+        this.addresses = addresses;
+    }
+
+    // ---- the builder
+
+    void build(Input input) {
+        List<Effect> effects = builder.handle(shell.now(), input);
+        for (int i = 0; i < effects.size(); i++) {
+            effects.get(i).accept(fromBuilder);
+        }
+    }
+
+    void tick() {
+        if (builder.nextWakeNanos() <= shell.now()) {
+            build(new Input.Tick());
+        }
+    }
+
+    long nextWakeNanos() {
+        return builder.nextWakeNanos();
+    }
+
+    @Override
+    public void tellBuilder(Input input) {
+        shell.after(0, () -> build(input));
+    }
+
+    // ---- links
+
+    private @Nullable At at(long link) {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).link == link) {
+                return links.get(i);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable At at(int number) {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).number == number) {
+                return links.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Number of an open tree link in the group; 0 for other links. */
+    int number(long link) {
+        At at = at(link);
+        return at == null || !at.open ? 0 : at.number;
+    }
+
+    /** Name of an open tree link in the engine; 0 if there is none of that number. */
+    long link(int number) {
+        At at = at(number);
+        return at == null || !at.open ? 0 : at.link;
+    }
+
+    /** All at the other ends of open tree links, in the order of their opening. */
+    void forEachPeer(PeerVisitor visitor) {
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).open) {
+                visitor.visit(links.get(i).peer, links.get(i).index);
+            }
+        }
+    }
+
+    void requested(long link, SimWire.Hello hello, LinkKind.Tree kind) {
+        NodeId from = hello.from();
+        Long older = offers.put(from, link);
+        if (older != null) {
+            shell.refuse(older, "dialled again");
+        }
+        node.group().linkOffered(shell.now(), from, kind.reservation(), hello.request());
+    }
+
+    /** @return whether the dial was for a tree link */
+    boolean opened(long link) {
+        At at = at(link);
+        if (at != null) {
+            open(at);
+            node.group().linkOpened(shell.now(), at.number);
+        }
+        return at != null;
+    }
+
+    private void open(At at) {
+        at.open = true;
+        simLinks.opened(at.link, this);
+        tellChildrenOfBeacons();
+    }
+
+    /** @return whether it was a tree link */
+    boolean closed(long link, String cause, boolean processGone) {
+        At at = at(link);
+        if (at == null) {
+            return offers.values().removeIf(offer -> offer == link);
+        }
+        links.remove(at);
+        simLinks.closed(link);
+        node.group().linkClosed(shell.now(), at.number, cause, processGone);
+        return true;
+    }
+
+    @Override
+    public void dial(int number, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
+        At at = new At(number, shell.newLink(), to);
+        links.add(at);
+        shell.dial(at.link, at.index, new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));
+    }
+
+    @Override
+    public void accept(int number, NodeId peer) {
+        Long link = offers.remove(peer);
+        if (link == null) {
+            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer waits no more", false));
+            return;
+        }
+        At at = new At(number, link, peer);
+        links.add(at);
+        shell.welcome(link);
+        open(at);
+        shell.after(0, () -> node.group().linkOpened(shell.now(), number));
+    }
+
+    @Override
+    public void refuse(NodeId peer, String reason) {
+        Long link = offers.remove(peer);
+        if (link != null) {
+            shell.refuse(link, reason);
+        }
+    }
+
+    @Override
+    public void close(int number, String reason) {
+        At at = at(number);
+        if (at != null) {
+            links.remove(at);
+            simLinks.close(at.link, reason);
+        }
+    }
+
+    @Override
+    public void rtt(long link, long nanos) {
+        At at = at(link);
+        if (at != null) {
+            node.group().rtt(shell.now(), at.number, nanos);
+        }
+        tellChildrenOfBeacons();
+    }
+
+    private void tellChildrenOfBeacons() {
+        if (node.attachment().stream() != null) {
+            beacons.tellChildren(shell.index);
+        }
+    }
+
+    @Override
+    public void suspected(long link) {
+        suspected(link, true);
+    }
+
+    @Override
+    public void recovered(long link) {
+        suspected(link, false);
+    }
+
+    private void suspected(long link, boolean suspected) {
+        At at = at(link);
+        if (at != null) {
+            node.group().linkSuspected(shell.now(), at.number, suspected);
+        }
+    }
+
+    @Override
+    public void dead(long link) {
+        closed(link, "silent", false);
+    }
+
+    // ---- messages
+
+    @Override
+    public void mail(NodeId to, TreeMessage message) {
+        SimWire.Mail mail = new SimWire.Mail(shell.id, to, message);
+        shell.add(new SimEffect.SendDatagram(addresses.applyAsInt(to), mail, mail.bytes()));
+    }
+
+    @Override
+    public void send(int number, TreeMessage message) {
+        At at = at(number);
+        if (at == null) {
+            return;
+        }
+        if (message instanceof AttachMessage.Beacon beacon && simLinks.isResting(at.link)) {
+            beacons.carry(shell.id, at.peer, beacon);
+        } else {
+            simLinks.send(at.link, message, SimWire.FRAME_BYTES + message.wireBytes());
+        }
+    }
+
+    @Override
+    public void send(int number, TransferMessage message) {
+        At at = at(number);
+        if (at != null) {
+            int bytes = SimWire.FRAME_BYTES + shell.sizes.directory(message);
+            simLinks.send(at.link, new SimWire.Directory(message), bytes);
+        }
+    }
+
+    @Override
+    public void send(int number, StateMessage message) {
+        At at = at(number);
+        if (at != null) {
+            simLinks.send(at.link, new SimWire.State(message), SimWire.FRAME_BYTES + shell.sizes.state(message));
+        }
+    }
+
+    @Override
+    public void valueChanged(Entry entry, boolean alive) {
+        node.values().changed(shell.now(), shell.id, entry, alive);
+    }
+
+    @Override
+    public void valueForgotten(Entry entry) {
+        node.values().forgotten(shell.now(), shell.id, entry);
+    }
+
+    @Override
+    public void questionAsked(long id, String topic, Value question) {
+        shell.after(0, () -> node.group().answered(shell.now(), id, Optional.of(question)));
+    }
+
+    @Override
+    public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
+        node.values().answered(shell.now(), shell.id, answers, last);
+    }
+
+    @Override
+    public void valueRefused(Entry entry) {
+        throw new IllegalStateException(shell.id + " has no room for the value of " + entry.owner());
+    }
+
+    @Override
+    public void changed(TreeEvent event) {
+        node.changed(event);
+    }
+
+    // ---- transfers and streams
+
+    @Override
+    public void start(DirectoryEffect.Start effect) {
+        node.transfers().start(effect);
+    }
+
+    @Override
+    public void refused(DirectoryEffect.Refused effect) {
+        node.transfers().fetches().refused(effect.id(), effect.reason());
+        // The scenario looks at what became of its transfers.
+    }
+
+    @Override
+    public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
+        node.transfers().openBulkLink(id, peer);
+    }
+
+    @Override
+    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+        node.transfers().closeBulkLinks(effect);
+    }
+
+    @Override
+    public void makePlan(DirectoryEffect.MakePlan effect) {
+        node.transfers().makePlan(effect);
+    }
+
+    @Override
+    public void planned(DirectoryEffect.Planned effect) {
+        node.transfers().planned(effect);
+    }
+
+    /** Limits are kept by links, and those of a simulation have none but the uplink of their node. */
+    @Override
+    public void limited(DirectoryEffect.Limited effect) {}
+
+    @Override
+    public void end(DirectoryEffect.End effect) {
+        node.transfers().end(effect);
+    }
+
+    @Override
+    public void resultsChanged(DirectoryEffect.ResultsChanged effect) {
+        // The scenario asks for the outcome.
+    }
+
+    @Override
+    public void fetchOrigin(DirectoryEffect.FetchOrigin effect) {
+        node.transfers().fetches().fetch(effect);
+    }
+
+    @Override
+    public void lookInStore(DirectoryEffect.LookInStore effect) {
+        node.transfers().fetches().look(effect.key());
+    }
+
+    @Override
+    public void closePublishers() {
+        shell.after(0, node::leavePublishers);
+    }
+
+    @Override
+    public void publishersUnheard() {
+        shell.after(0, () -> node.live().failPublishers());
+    }
+
+    @Override
+    public void resultsUnheard(List<TransferId> transfers) {
+        // The scenario looks at what the sources know.
+    }
+
+    private final class FromBuilder extends BuilderEffects {
+        @Override
+        public void send(Effect.Send effect) {
+            mail(effect.to(), effect.message());
+        }
+
+        @Override
+        public void offerCandidates(Effect.OfferCandidates effect) {
+            node.group().candidates(shell.now(), effect.nearestFirst());
+        }
+
+        @Override
+        public void tell(Effect.Tell effect) {
+            changed(effect.event());
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.tree.protocol.NodeId;
+
+/** What members can receive and send, told up the group's tree to its root, whose plans go by it, while there are transfers. */
+final class AccessReports {
+    /** A smaller change makes no other plan. */
+    private static final double CHANGE_SHARE = 0.1;
+
+    private final AccessEstimate estimate = new AccessEstimate();
+    private final Neighbourhood neighbourhood;
+    private final TransferTable transfers;
+    private final Roster roster;
+    private AccessRate told = AccessRate.UNKNOWN;
+
+    AccessReports(Neighbourhood neighbourhood, TransferTable transfers, Roster roster) {
+        this.neighbourhood = neighbourhood;
+        this.transfers = transfers;
+        this.roster = roster;
+    }
+
+    /** This node is allowed to send so much from now on; 0 without limit. */
+    void limited(long upBitsPerSecond, long nowNanos) {
+        estimate.limited(upBitsPerSecond);
+        tellOwn(nowNanos);
+    }
+
+    /**
+     * A transfer has moved bytes for a while. Its first window says nothing, since it began in it, nor does what it moves under a limit
+     * of its own.
+     */
+    void measured(Share share, AccessRate window, long nowNanos) {
+        boolean first = !share.begun;
+        share.begun = true;
+        if (first || share.limit.bitsPerSecond() > 0) {
+            return;
+        }
+        share.measured = window;
+        share.measuredNanos = nowNanos;
+        double down = 0;
+        double up = 0;
+        for (Share other : transfers.all()) {
+            double overlap = overlap(nowNanos - other.measuredNanos);
+            down += other.measured.down() * overlap;
+            up += other.measured.up() * overlap;
+        }
+        estimate.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
+        AccessRate best = estimate.best(nowNanos);
+        boolean otherwiseFull = best.upFull() != told.upFull() || !best.onlyTo().equals(told.onlyTo());
+        if (otherwiseFull || differ(best.up(), told.up()) || differ(best.down(), told.down())) {
+            tellOwn(nowNanos);
+        }
+    }
+
+    private static boolean differ(long rate, long told) {
+        return Math.abs(rate - told) > CHANGE_SHARE * told;
+    }
+
+    /** Windows of transfers begin at any time: the part of one that ended so long ago which lies in the one that ends now. */
+    private static double overlap(long agoNanos) {
+        return Math.max(0, 1 - (double) agoNanos / AccessRate.WINDOW_NANOS);
+    }
+
+    /** Tells the root what this node can receive and send, if it knows. */
+    void tellOwn(long nowNanos) {
+        AccessRate best = estimate.best(nowNanos);
+        boolean silent = told.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
+        if (!silent && !transfers.all().isEmpty()) {
+            told = best;
+            tell(neighbourhood.self, best, nowNanos);
+        }
+    }
+
+    /** Goes on to the parent; lost without one: it is told again with the next transfer and to the next parent. */
+    void tell(NodeId member, AccessRate rate, long nowNanos) {
+        if (!roster.told(member, rate)) {
+            neighbourhood.tellParent(new TransferMessage.AccessTold(member, rate));
+        }
+    }
+}

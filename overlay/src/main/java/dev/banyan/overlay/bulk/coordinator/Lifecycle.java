@@ -1,0 +1,278 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** How transfers begin, are limited and end at one node. Word of each of these goes on to its tree neighbours, and so to all. */
+final class Lifecycle {
+    private final Neighbourhood neighbourhood;
+    private final DirectorySettings settings;
+    private final TransferTable transfers;
+    private final Roster roster;
+    private final AccessReports access;
+    private final Consumer<DirectoryEffect> effects;
+    private final InlineBudget inline;
+
+    Lifecycle(
+            Neighbourhood neighbourhood,
+            DirectorySettings settings,
+            TransferTable transfers,
+            Roster roster,
+            AccessReports access,
+            Consumer<DirectoryEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.transfers = transfers;
+        this.roster = roster;
+        this.access = access;
+        this.effects = effects;
+        this.inline = new InlineBudget(settings.inlineBytesPerSecond());
+    }
+
+    /** The application has a file for the group. */
+    void send(TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content, long nowNanos) {
+        if (!header.source().equals(neighbourhood.self)) {
+            refuse(header.id(), "only its source " + header.source() + " can send it, this is " + neighbourhood.self);
+            return;
+        }
+        if (transfers.get(header.id()) != null || transfers.lastWord(header.id()) != null) {
+            refuse(header.id(), "it was begun before");
+            return;
+        }
+        if (header.origin().isPresent() && transfers.newerThan(header) != null) {
+            refuse(header.id(), "another member fetches it by now");
+            return;
+        }
+        Optional<Share> later = transfers.all().stream()
+                .filter(share -> share.header.obsoletes(header) || isOvertaken(header, share.header))
+                .findFirst();
+        if (later.isPresent()) {
+            refuse(header.id(), supersededBy(later.get().header));
+            return;
+        }
+        endSuperseded(header);
+        withdrawFor(header);
+        Optional<String> noRoom = transfers.noRoom(header);
+        if (noRoom.isPresent()) {
+            refuse(header.id(), noRoom.get());
+        } else {
+            TransferLimit limit =
+                    limitBitsPerSecond == 0 ? TransferLimit.NONE : TransferLimit.NONE.next(limitBitsPerSecond);
+            begin(header, Optional.empty(), limit, content, Optional.empty(), nowNanos);
+        }
+    }
+
+    /** Piped input gets its ID only with its first chunk, so it must not end a file that this node has sent in the meantime. */
+    private static boolean isOvertaken(TransferHeader file, TransferHeader other) {
+        return file.release().isEmpty()
+                && other.release().isEmpty()
+                && file.supersedes(other)
+                && other.stamp().isAfter(file.stamp());
+    }
+
+    /**
+     * What all have and is only still on offer to late members leaves half of the places to what is new, since no other source could make
+     * room for its own. All sources see the transfers in one order, and only those in front go: the more, the fewer places are left.
+     */
+    void makeRoom() {
+        makeRoom(false, settings.transfersMax(), "half of banyan.bulk.max-transfers");
+        makeRoom(true, TransferTable.FETCHED_MAX, "half of what a node knows of fetched content");
+    }
+
+    private void makeRoom(boolean fetched, int most, String bound) {
+        int known = transfers.count(fetched);
+        int offersMax = (most + 1) / 2;
+        if (known <= offersMax) {
+            return;
+        }
+        // Of a full table any: those in front may all be under way.
+        int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
+        for (Share share : List.copyOf(transfers.all())) {
+            if (share.header.origin().isPresent() != fetched) {
+                continue;
+            }
+            if (front > 0 && transfers.count(fetched) > offersMax && share.isOnlyOnOffer()) {
+                withdraw(share, "on offer no longer: more than " + offersMax + " transfers are known, " + bound);
+            }
+            front--;
+        }
+    }
+
+    /**
+     * Ends the transfers that another one of the same name makes obsolete: a file, release or rollback of this node that all its recipients would
+     * reject, and an offer, which could reach late members after the newer file.
+     */
+    void withdrawFor(TransferHeader newer) {
+        if (newer.origin().isPresent()) {
+            return;
+        }
+        for (Share share : List.copyOf(transfers.all())) {
+            TransferHeader header = share.header;
+            boolean competes = header.origin().isEmpty()
+                    && header.fileName().equals(newer.fileName())
+                    && header.takers().overlap(newer.takers())
+                    && !header.stamp().isAfter(newer.stamp());
+            if (competes && share.isOnlyOnOffer()) {
+                withdraw(share, newer.source().name() + " sends a newer " + newer.fileName());
+            } else if (share.isSource && newer.obsoletes(header)) {
+                withdraw(share, supersededBy(newer));
+            }
+        }
+    }
+
+    private static String supersededBy(TransferHeader later) {
+        return "superseded by a later " + (later.release().isPresent() ? "release or rollback" : "send") + " ("
+                + later.id() + ")";
+    }
+
+    /** A source that only seemed gone may still revive what the root withdraws. */
+    private void withdraw(Share share, String reason) {
+        end(new TransferMessage.Ended(share.header.id(), reason, !share.isSource), null);
+    }
+
+    /**
+     * This node takes part in a transfer from now on, or passes on what is said of it.
+     *
+     * @param learntFrom the neighbour who announced it; empty at the source
+     * @param trace that neighbour's part in the trace of the transfer
+     */
+    Share begin(
+            TransferHeader header,
+            Optional<NodeId> learntFrom,
+            TransferLimit limit,
+            Optional<InlineContent> content,
+            Optional<String> trace,
+            long nowNanos) {
+        Share share = transfers.add(header, limit);
+        share.trace = trace;
+        if (share.takesPart) {
+            effects.accept(new DirectoryEffect.Start(header, learntFrom, content, trace));
+        }
+        if (share.takesPart && limit.bitsPerSecond() > 0) {
+            effects.accept(new DirectoryEffect.Limited(header.id(), limit.bitsPerSecond()));
+        }
+        Optional<InlineContent> told = content.filter(c -> inline.take(nowNanos, c.length()));
+        for (NodeId peer : neighbourhood.peers()) {
+            boolean has = learntFrom.isPresent() && learntFrom.get().equals(peer);
+            share.announce(peer, has ? Optional.empty() : told);
+        }
+        access.tellOwn(nowNanos);
+        roster.begun(share);
+        return share;
+    }
+
+    /** A client of this node wants fetched content: takes part from now on. */
+    void take(Share share) {
+        share.take();
+        NodeId learntFrom = share.towardsSource().orElse(share.header.source());
+        effects.accept(new DirectoryEffect.Start(share.header, Optional.of(learntFrom), Optional.empty(), share.trace));
+        if (share.limit.bitsPerSecond() > 0) {
+            effects.accept(new DirectoryEffect.Limited(share.header.id(), share.limit.bitsPerSecond()));
+        }
+        joined(share, List.of(neighbourhood.self));
+    }
+
+    /** Members have asked for fetched content: the root is to know of those that are news. */
+    void joined(Share share, List<NodeId> takers) {
+        List<NodeId> news = takers.stream()
+                .filter(taker -> share.joined.size() < settings.membersMax() && share.joined.add(taker))
+                .toList();
+        if (!news.isEmpty()) {
+            roster.joined(share, news);
+            neighbourhood.tellParent(new TransferMessage.TakersJoined(share.header.id(), news));
+        }
+    }
+
+    /** This node has no room for fetched content any more: others take it from each other. */
+    void release(Share share) {
+        if (share.isSource) {
+            withdraw(share, "its source needs the room");
+        } else if (share.takesPart) {
+            share.release();
+            effects.accept(new DirectoryEffect.End(share.header.id(), "this node needs the room", false));
+            left(share, List.of(neighbourhood.self));
+        }
+    }
+
+    /** Members do not keep fetched content any more. */
+    void left(Share share, List<NodeId> takers) {
+        List<NodeId> news = takers.stream().filter(share.joined::remove).toList();
+        if (!news.isEmpty()) {
+            share.schedule.rosterChanged();
+            neighbourhood.tellParent(new TransferMessage.TakersLeft(share.header.id(), news));
+        }
+    }
+
+    /** A parent is told of all that have asked. */
+    void tellJoined(Share share, NodeId parent) {
+        List<NodeId> all = List.copyOf(share.joined);
+        for (int from = 0; from < all.size(); from += settings.resultsPerMessage()) {
+            int end = Math.min(all.size(), from + settings.resultsPerMessage());
+            neighbourhood.tell(parent, new TransferMessage.TakersJoined(share.header.id(), all.subList(from, end)));
+        }
+    }
+
+    /**
+     * The source sends a file of the name anew: what it sent before would only come in its way, or even take its place. What there is of
+     * that stays for the new transfer. Every member does so when it hears of the new one, so nothing is passed on.
+     */
+    void endSuperseded(TransferHeader header) {
+        for (Share share : List.copyOf(transfers.all())) {
+            if (header.supersedes(share.header)) {
+                String reason = header.origin().isPresent()
+                        ? "another member brings it"
+                        : "a newer " + header.fileName() + " is sent";
+                transfers.end(new TransferMessage.Ended(share.header.id(), reason, false));
+                // Copies are named after the size too.
+                boolean isTaken =
+                        header.origin().isPresent() || !share.isSource && header.isTakenBy(neighbourhood.self);
+                boolean goesOn = isTaken && header.fileKey().equals(share.header.fileKey());
+                ended(share, reason, goesOn, Optional.empty());
+            }
+        }
+    }
+
+    /** A newer limit is in force from now on. */
+    void limit(Share share, TransferLimit limit, @Nullable NodeId saidBy) {
+        share.limit = limit;
+        if (share.takesPart) {
+            effects.accept(new DirectoryEffect.Limited(share.header.id(), limit.bitsPerSecond()));
+        }
+        neighbourhood.passOn(new TransferMessage.Limit(share.header.id(), limit), saidBy);
+    }
+
+    /** The source has heard nothing of members for long: the root says what became of them. */
+    void missed(Share share, List<NodeId> members) {
+        if (!roster.missed(share, members)) {
+            neighbourhood.tellParent(new TransferMessage.Missed(share.header.id(), members));
+        }
+    }
+
+    /** A transfer is over, if that is news: one that ended for want of its source may still end by the word of it. */
+    void end(TransferMessage.Ended word, @Nullable NodeId saidBy) {
+        TransferMessage.Ended before = transfers.lastWord(word.id());
+        if (before != null && (!before.sourceGone() || word.sourceGone())) {
+            return;
+        }
+        Share share = transfers.end(word);
+        if (share != null) {
+            ended(share, word.reason(), word.sourceGone(), word.cause());
+        }
+        neighbourhood.passOn(word, saidBy);
+    }
+
+    private void ended(Share share, String reason, boolean mayReturn, Optional<String> cause) {
+        if (share.takesPart) {
+            effects.accept(new DirectoryEffect.End(share.header.id(), reason, mayReturn, cause));
+        }
+    }
+
+    void refuse(TransferId id, String reason) {
+        effects.accept(new DirectoryEffect.Refused(id, reason));
+    }
+}

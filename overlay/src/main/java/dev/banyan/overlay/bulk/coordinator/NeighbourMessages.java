@@ -1,0 +1,230 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+
+/** What tree neighbours say of transfers, and what of it is believed. */
+final class NeighbourMessages {
+    private final Neighbourhood neighbourhood;
+    private final TransferTable transfers;
+    private final Lifecycle lifecycle;
+    private final Planning planning;
+    private final AccessReports access;
+    private final Claims claims;
+
+    NeighbourMessages(
+            Neighbourhood neighbourhood,
+            TransferTable transfers,
+            Lifecycle lifecycle,
+            Planning planning,
+            AccessReports access,
+            Claims claims) {
+        this.neighbourhood = neighbourhood;
+        this.transfers = transfers;
+        this.lifecycle = lifecycle;
+        this.planning = planning;
+        this.access = access;
+        this.claims = claims;
+    }
+
+    /** Nothing is believed of who is no neighbour. */
+    void read(NodeId from, TransferMessage message, long nowNanos) {
+        LinkRole role = neighbourhood.role(from);
+        if (role != null) {
+            message.accept(new Reading(from, role, nowNanos));
+        }
+    }
+
+    private final class Reading implements TransferMessage.Visitor {
+        private final NodeId from;
+        private final LinkRole role;
+        private final long nowNanos;
+
+        Reading(NodeId from, LinkRole role, long nowNanos) {
+            this.from = from;
+            this.role = role;
+            this.nowNanos = nowNanos;
+        }
+
+        @Override
+        public void announce(TransferMessage.Announce message) {
+            TransferId id = message.header().id();
+            Share newer = transfers.newerThan(message.header());
+            if (newer != null) {
+                newer.announce(from);
+                return;
+            }
+            TransferMessage.Ended lastWord = transfers.lastWord(id);
+            if (lastWord != null && !lastWord.sourceGone()) {
+                neighbourhood.tell(from, lastWord);
+                return;
+            }
+            // Where the source seemed gone, an island perhaps, it is back, or somebody knows a way to it.
+            transfers.forgetEnd(id);
+            lifecycle.endSuperseded(message.header());
+            Optional<String> wrong = wrong(message);
+            if (wrong.isPresent()) {
+                lifecycle.refuse(id, "announced by " + from + wrong.get());
+                return;
+            }
+            Share share = transfers.get(id);
+            boolean wasKnown = share != null;
+            if (share == null) {
+                lifecycle.withdrawFor(message.header());
+                share = lifecycle.begin(
+                        message.header(),
+                        Optional.of(from),
+                        message.limit(),
+                        message.content(),
+                        message.trace(),
+                        nowNanos);
+            } else {
+                heardLimit(share, message.limit());
+            }
+            share.announcedBy(from, role, message);
+            if (wasKnown && message.content().isPresent()) {
+                share.contentCameLate(from);
+            }
+        }
+
+        private Optional<String> wrong(TransferMessage.Announce message) {
+            TransferHeader header = message.header();
+            Optional<InlineContent> content = message.content();
+            if (content.isPresent() && content.get().length() != header.fileBytes()) {
+                return Optional.of(" with " + content.get().length() + " of " + header.fileBytes() + " bytes");
+            }
+            Share share = transfers.get(header.id());
+            if (share != null) {
+                return share.header.agreesWith(header) ? Optional.empty() : Optional.of(" with another header");
+            }
+            Optional<String> noRoom = transfers.noRoom(header);
+            if (noRoom.isPresent()) {
+                return Optional.of(": " + noRoom.get());
+            }
+            return header.source().equals(neighbourhood.self)
+                    ? Optional.of(" as a transfer of this node, which does not know it")
+                    : Optional.empty();
+        }
+
+        @Override
+        public void limit(TransferMessage.Limit message) {
+            Share share = transfers.get(message.id());
+            if (share != null) {
+                heardLimit(share, message.limit());
+            }
+        }
+
+        private void heardLimit(Share share, TransferLimit limit) {
+            if (!limit.isNewerThan(share.limit)) {
+                return;
+            }
+            if (share.isSource) {
+                lifecycle.refuse(
+                        share.header.id(), from + " tells a limit of a transfer of this node, which has not said it");
+            } else {
+                lifecycle.limit(share, limit, from);
+            }
+        }
+
+        @Override
+        public void accessTold(TransferMessage.AccessTold message) {
+            if (role == LinkRole.CHILD) {
+                access.tell(message.member(), message.rate(), nowNanos);
+            }
+        }
+
+        @Override
+        public void missed(TransferMessage.Missed message) {
+            Share share = transfers.get(message.id());
+            if (share != null && role == LinkRole.CHILD) {
+                lifecycle.missed(share, message.members());
+            }
+        }
+
+        @Override
+        public void plan(TransferMessage.Plan message) {
+            Share share = transfers.get(message.id());
+            if (share != null) {
+                planning.received(share, from, message)
+                        .ifPresent(reason -> lifecycle.refuse(message.id(), from + " tells " + reason));
+            }
+        }
+
+        @Override
+        public void ended(TransferMessage.Ended message) {
+            Share share = transfers.get(message.id());
+            if (share != null && knowsBetter(share, message)) {
+                share.announce(from);
+            } else {
+                lifecycle.end(message, from);
+            }
+        }
+
+        @Override
+        public void takersJoined(TransferMessage.TakersJoined message) {
+            Share share = transfers.get(message.id());
+            if (share != null && role == LinkRole.CHILD && share.header.origin().isPresent()) {
+                lifecycle.joined(share, message.members());
+            }
+        }
+
+        @Override
+        public void takersLeft(TransferMessage.TakersLeft message) {
+            Share share = transfers.get(message.id());
+            if (share != null && role == LinkRole.CHILD) {
+                lifecycle.left(share, message.members());
+            }
+        }
+
+        @Override
+        public void claimFetch(TransferMessage.ClaimFetch message) {
+            if (role == LinkRole.CHILD) {
+                claims.claimed(message, from, nowNanos);
+            }
+        }
+
+        @Override
+        public void fetchGranted(TransferMessage.FetchGranted message) {
+            if (role == LinkRole.PARENT) {
+                claims.granted(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void fetchProgressed(TransferMessage.FetchProgressed message) {
+            if (role == LinkRole.CHILD) {
+                claims.progressed(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void contentSought(TransferMessage.ContentSought message) {
+            claims.sought(message, from);
+        }
+
+        @Override
+        public void contentKept(TransferMessage.ContentKept message) {
+            if (role == LinkRole.CHILD) {
+                claims.kept(message, from, nowNanos);
+            }
+        }
+
+        /** Whether it is not over: this node is the source, or has another way to one that only seems gone. */
+        private boolean knowsBetter(Share share, TransferMessage.Ended message) {
+            boolean otherWay =
+                    share.towardsSource().filter(way -> !way.equals(from)).isPresent();
+            return share.isSource || message.sourceGone() && otherWay;
+        }
+
+        @Override
+        public void results(TransferMessage.Results message) {
+            Share share = transfers.get(message.id());
+            if (share != null) {
+                share.heard(from, message, nowNanos);
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** This node and its neighbours in the group's tree, and what goes to them. */
+final class Neighbourhood {
+    final NodeId self;
+    private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();
+    private final Consumer<DirectoryEffect> effects;
+
+    Neighbourhood(NodeId self, Consumer<DirectoryEffect> effects) {
+        this.self = self;
+        this.effects = effects;
+    }
+
+    void add(NodeId peer, LinkRole role) {
+        roles.put(peer, role);
+    }
+
+    /** @return whether it was a neighbour */
+    boolean remove(NodeId peer) {
+        return roles.remove(peer) != null;
+    }
+
+    /** What the peer is to this node; null if it is no neighbour. */
+    @Nullable
+    LinkRole role(NodeId peer) {
+        return roles.get(peer);
+    }
+
+    Set<NodeId> peers() {
+        return Collections.unmodifiableSet(roles.keySet());
+    }
+
+    void tell(NodeId peer, TransferMessage message) {
+        effects.accept(new DirectoryEffect.SendMessage(peer, message));
+    }
+
+    boolean hasParent() {
+        return roles.containsValue(LinkRole.PARENT);
+    }
+
+    /** Tells all but the one who said it, if anybody did. */
+    void passOn(TransferMessage message, @Nullable NodeId saidBy) {
+        for (NodeId peer : roles.keySet()) {
+            if (!peer.equals(saidBy)) {
+                tell(peer, message);
+            }
+        }
+    }
+
+    /** Tells whoever is this node's parent: nobody at the root, and two while one takes the other's place. */
+    void tellParent(TransferMessage message) {
+        roles.forEach((peer, role) -> {
+            if (role == LinkRole.PARENT) {
+                tell(peer, message);
+            }
+        });
+    }
+}

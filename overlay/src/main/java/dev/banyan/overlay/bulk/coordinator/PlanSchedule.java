@@ -1,0 +1,94 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.PlanJob;
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.overlay.bulk.plan.StripePlanner;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When the root looks whether a transfer needs another plan of its stripes: after members have come, moved or gone, when the least time
+ * between two plans is over; after they have told other rates, once in that time. Never while it is at it.
+ */
+final class PlanSchedule {
+    private static final long NEVER_YET = Long.MIN_VALUE;
+    /** Members may come by the thousand. */
+    private static final int LOOKS_PER_INTERVAL = 10;
+
+    private final StripePlanner planner;
+    private final long intervalNanos;
+    private boolean rosterChanged = true;
+    private boolean ratesChanged;
+
+    private long lookedNanos = NEVER_YET;
+    private long plannedNanos = NEVER_YET;
+    private long firstPlannedNanos = NEVER_YET;
+    /** A plan is needed that has to wait until then. */
+    private long neededNanos = TreeProtocol.NEVER;
+
+    private @Nullable PlanJob underWay;
+
+    PlanSchedule(StripePlanner planner, long intervalNanos) {
+        this.planner = planner;
+        this.intervalNanos = intervalNanos;
+    }
+
+    void rosterChanged() {
+        rosterChanged = true;
+    }
+
+    void ratesChanged() {
+        ratesChanged = true;
+    }
+
+    /** When {@link #begin} is due, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        if (underWay != null) {
+            return TreeProtocol.NEVER;
+        }
+        long roster =
+                Math.max(after(plannedNanos, intervalNanos), after(lookedNanos, intervalNanos / LOOKS_PER_INTERVAL));
+        long rates = after(lookedNanos, intervalNanos);
+        long next = Math.min(rosterChanged ? roster : TreeProtocol.NEVER, ratesChanged ? rates : TreeProtocol.NEVER);
+        return Math.min(next, neededNanos);
+    }
+
+    private static long after(long nanos, long interval) {
+        return nanos == NEVER_YET ? NEVER_YET : nanos + interval;
+    }
+
+    /**
+     * Begins to look; {@link #made} is its end.
+     *
+     * @param limited whether what each member sends of the file is bounded
+     */
+    PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean limited, long nowNanos) {
+        planner.limited(limited);
+        planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
+        long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
+        PlanJob job = new PlanJob(planner, roster, version, intervals);
+        underWay = job;
+        lookedNanos = nowNanos;
+        rosterChanged = false;
+        ratesChanged = false;
+        neededNanos = TreeProtocol.NEVER;
+        return job;
+    }
+
+    /** @return whether that is what was being looked at */
+    boolean made(PlanJob job) {
+        if (job != underWay) {
+            return false;
+        }
+        underWay = null;
+        if (job.patience() > 0) {
+            neededNanos = plannedNanos + job.patience() * intervalNanos;
+        }
+        plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
+        firstPlannedNanos = firstPlannedNanos == NEVER_YET ? plannedNanos : firstPlannedNanos;
+        return true;
+    }
+}

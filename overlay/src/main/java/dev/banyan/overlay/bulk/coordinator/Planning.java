@@ -1,0 +1,272 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.PlanJob;
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.overlay.bulk.transfer.StripeSet;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The plans of stripes at one node: the root makes them from its roster, everybody passes them on to all tree neighbours and
+ * follows the newest. A plan is a hint; parts that are lost or wrong leave the one before, or none, in force.
+ */
+final class Planning {
+    private final Neighbourhood neighbourhood;
+    private final DirectorySettings settings;
+    private final Roster roster;
+    private final Consumer<DirectoryEffect> effects;
+
+    Planning(
+            Neighbourhood neighbourhood, DirectorySettings settings, Roster roster, Consumer<DirectoryEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.roster = roster;
+        this.effects = effects;
+    }
+
+    /** Tells neighbours what they lack of the plan. At the root: looks whether another one is needed if that is due. */
+    void update(Share share, long nowNanos) {
+        tellParts(share);
+        if (!share.header.isPlanned() || nowNanos < share.schedule.nextWakeNanos()) {
+            return;
+        }
+        SortedMap<NodeId, RosterMember> members = roster.takersOf(share);
+        if (members == null) {
+            return;
+        }
+        StripePlan known = share.plan;
+        long epoch = known == null ? 1 : known.version().epoch() + 1;
+        StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
+        PlanJob job = share.schedule.begin(members, version, share.limit.bitsPerSecond() > 0, nowNanos);
+        effects.accept(new DirectoryEffect.MakePlan(share.header.id(), job));
+    }
+
+    /** What {@link #update} has begun is done. A plan counts unless another node has told a newer one, or the transfer began anew. */
+    void made(Share share, PlanJob job) {
+        if (!share.schedule.made(job)) {
+            return;
+        }
+        StripePlan known = share.plan;
+        job.plan()
+                .filter(plan -> known == null || plan.version().compareTo(known.version()) > 0)
+                .ifPresent(plan -> {
+                    follow(share, plan);
+                    neighbourhood.peers().forEach(peer -> tell(share, peer));
+                });
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(Share share, long nowNanos) {
+        if (!share.planUntold.isEmpty()) {
+            return nowNanos;
+        }
+        boolean plans = roster.isWhole() && share.header.isPlanned();
+        return plans ? Math.max(nowNanos, share.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+    }
+
+    /** Tells a tree neighbour the plan in force, if there is one, from the next {@link #update} on. */
+    void tell(Share share, NodeId peer) {
+        if (share.plan != null) {
+            share.planUntold.put(peer, 0);
+        }
+    }
+
+    /** One part in each turn: a large plan at once would hold up the event loop. */
+    private void tellParts(Share share) {
+        StripePlan plan = share.plan;
+        if (plan == null || share.planUntold.isEmpty()) {
+            return;
+        }
+        TreeMap<Integer, TransferMessage.Plan> parts = new TreeMap<>();
+        for (Map.Entry<NodeId, Integer> untold : share.planUntold.entrySet()) {
+            TransferMessage.Plan part =
+                    parts.computeIfAbsent(untold.getValue(), first -> part(share.header.id(), plan, first));
+            neighbourhood.tell(untold.getKey(), part);
+            untold.setValue(part.first() + part.seats().size());
+        }
+        share.planUntold.values().removeIf(first -> first == plan.seats().size());
+    }
+
+    private TransferMessage.Plan part(TransferId id, StripePlan plan, int first) {
+        int count = plan.seats().size();
+        int end = Math.min(count, first + settings.resultsPerMessage());
+        return new TransferMessage.Plan(
+                id,
+                plan.version().epoch(),
+                plan.version().root(),
+                first,
+                count,
+                plan.seats().subList(first, end));
+    }
+
+    /**
+     * A neighbour has told a part of a plan.
+     *
+     * @return what is wrong with it; empty if nothing is, also when it is old
+     */
+    Optional<String> received(Share share, NodeId from, TransferMessage.Plan message) {
+        Optional<String> wrong = wrong(share, message);
+        if (wrong.isPresent()) {
+            return wrong;
+        }
+        StripePlan.Version version = new StripePlan.Version(message.epoch(), message.root());
+        StripePlan known = share.plan;
+        if (known != null && version.compareTo(known.version()) <= 0) {
+            return Optional.empty();
+        }
+        PlanParts parts = share.arriving;
+        if (parts == null || version.compareTo(parts.version) > 0) {
+            parts = new PlanParts(version, message.seatCount());
+            share.arriving = parts;
+        }
+        if (!version.equals(parts.version) || !parts.take(message.first(), message.seatCount(), message.seats())) {
+            return Optional.empty();
+        }
+        neighbourhood.passOn(message, from);
+        if (parts.isComplete()) {
+            share.arriving = null;
+            follow(share, parts.plan());
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> wrong(Share share, TransferMessage.Plan message) {
+        int count = message.seatCount();
+        if (count < 1 || count > settings.membersMax()) {
+            return Optional.of("a plan of " + count + " members, allowed are 1.." + settings.membersMax()
+                    + " (banyan.bulk.max-members)");
+        }
+        if (message.epoch() < 1) {
+            return Optional.of("a plan of epoch " + message.epoch());
+        }
+        if (message.first() < 0 || message.seats().isEmpty() || message.seats().size() > count - message.first()) {
+            return Optional.of("a plan of " + count + " members with "
+                    + message.seats().size() + " of them from " + message.first() + " on");
+        }
+        int stripes = message.seats().get(0).parents().size();
+        if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
+            return Optional.of("a plan of " + stripes + " stripes, allowed are 1.." + StripeSet.COUNT_MAX);
+        }
+        for (StripePlan.Seat seat : message.seats()) {
+            boolean fits = seat.parents().size() == stripes
+                    && seat.parents().stream().allMatch(parent -> parent >= StripePlan.NO_PARENT && parent < count);
+            if (!fits) {
+                return Optional.of("a plan that gives " + seat.node() + " the parents " + seat.parents() + " in "
+                        + stripes + " stripes over " + count + " members");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A bulk link has opened: who was lost may be found again. */
+    void reached(Share share, NodeId peer) {
+        if (share.lostUpstreams.remove(peer)) {
+            aimAnew(share);
+        }
+    }
+
+    /** A peer cannot be reached: if it was to bring a stripe, somebody else is. */
+    void lost(Share share, NodeId peer) {
+        if (share.upstreams.contains(Optional.of(peer)) && share.lostUpstreams.add(peer)) {
+            aimAnew(share);
+        }
+    }
+
+    /** A peer sent what was wrong: as {@link #lost}, but for good. */
+    void avoid(Share share, NodeId peer) {
+        if (share.avoidedUpstreams.add(peer)) {
+            aimAnew(share);
+        }
+    }
+
+    /** This node has the file after all, by the plan that it has passed on until now. */
+    void taken(Share share) {
+        if (share.plan != null) {
+            follow(share, share.plan);
+        }
+    }
+
+    private void aimAnew(Share share) {
+        StripePlan plan = share.plan;
+        if (plan == null || share.isSource) {
+            return;
+        }
+        List<Optional<NodeId>> before = share.upstreams;
+        aim(share, plan);
+        if (!share.upstreams.equals(before)) {
+            effects.accept(new DirectoryEffect.Planned(share.header.id(), share.upstreams));
+        }
+    }
+
+    private void follow(Share share, StripePlan plan) {
+        share.plan = plan;
+        share.planUntold.replaceAll((peer, first) -> 0);
+        share.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
+        aim(share, plan);
+        if (!share.upstreams.isEmpty()) {
+            effects.accept(new DirectoryEffect.Planned(share.header.id(), share.upstreams));
+        }
+    }
+
+    /** Links that are wanted are dialled from now on, others that were wanted before are closed. */
+    private void aim(Share share, StripePlan plan) {
+        List<NodeId> before = List.copyOf(share.plannedParents.keySet());
+        share.plannedParents.clear();
+        if (share.isSource || !share.takesPart) {
+            return;
+        }
+        Optional<Integer> seat = plan.seatOf(neighbourhood.self);
+        TreeSet<NodeId> without = new TreeSet<>(share.lostUpstreams);
+        without.addAll(share.avoidedUpstreams);
+        share.upstreams = seat.map(own -> plan.parentsOf(own, without))
+                .orElseGet(() -> plan.parentsOf(neighbourhood.self, without));
+        seat.ifPresent(own -> {
+            for (int parent : plan.seats().get(own).parents()) {
+                if (parent != StripePlan.NO_PARENT && isDialledFrom(plan, own, parent)) {
+                    // Who sent what was wrong may still take from this node what it is to take.
+                    boolean avoided = share.avoidedUpstreams.contains(
+                            plan.seats().get(parent).node());
+                    if (!avoided || plan.isParent(own, parent)) {
+                        dial(share, plan, parent);
+                    }
+                }
+            }
+        });
+        for (Optional<NodeId> upstream : share.upstreams) {
+            upstream.flatMap(plan::seatOf)
+                    .filter(backup -> seat.map(own -> !plan.isParent(backup, own) && !plan.isParent(own, backup))
+                            .orElse(true))
+                    .ifPresent(backup -> dial(share, plan, backup));
+        }
+        for (NodeId peer : before) {
+            if (share.forget(peer)) {
+                effects.accept(new DirectoryEffect.CloseBulkLinks(share.header.id(), peer));
+            }
+        }
+    }
+
+    private static void dial(Share share, StripePlan plan, int seat) {
+        StripePlan.Seat of = plan.seats().get(seat);
+        share.plannedParents.put(of.node(), of.dataAddress());
+    }
+
+    /** The child dials; of two that are each other's parents, in different stripes, the one that comes first. */
+    private static boolean isDialledFrom(StripePlan plan, int seat, int parent) {
+        boolean mutual = plan.isParent(seat, parent);
+        return !mutual
+                || plan.seats()
+                                .get(seat)
+                                .node()
+                                .compareTo(plan.seats().get(parent).node())
+                        < 0;
+    }
+}

@@ -1,0 +1,257 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.Texts;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** What directories of tree neighbours say to each other over the tree link; reliable and in order while it is open. */
+public sealed interface TransferMessage {
+    /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
+    void accept(Visitor visitor);
+
+    /**
+     * The sender takes part in the transfer; said on every new tree link and again when {@code sourceBelow} changes.
+     *
+     * @param sourceBelow the sender is the source, or the source is in its subtree: results go this way
+     * @param complete the sender has the whole file: two of whom both say so need no link
+     * @param limit the newest that the sender has heard of
+     * @param content of a small file, where it is told for the first time
+     * @param trace the sender's part in the trace of the transfer, if that is traced: {@code traceparent} of W3C Trace Context
+     */
+    record Announce(
+            TransferHeader header,
+            boolean sourceBelow,
+            boolean complete,
+            TransferLimit limit,
+            Optional<InlineContent> content,
+            Optional<String> trace)
+            implements TransferMessage {
+        /** Longer ones are of a later version, and the transfer goes on without. */
+        private static final int TRACE_CHARS_MAX = 128;
+
+        public Announce {
+            trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
+        }
+
+        /** Of a transfer that is not traced. */
+        public Announce(
+                TransferHeader header,
+                boolean sourceBelow,
+                boolean complete,
+                TransferLimit limit,
+                Optional<InlineContent> content) {
+            this(header, sourceBelow, complete, limit, content, Optional.empty());
+        }
+
+        /** The same with another part in the trace. */
+        public Announce tracedAs(Optional<String> part) {
+            return new Announce(header, sourceBelow, complete, limit, content, part);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.announce(this);
+        }
+    }
+
+    /**
+     * The transfer is over.
+     *
+     * @param sourceGone only because the source has not been in the tree for long: whoever knows a way to it does not believe this, and
+     *     who is announced the transfer again begins again. Else for the whole group and for ever, by the word of the source.
+     * @param cause an {@link EndCause}, for decisions; {@code reason} is for people. Earlier releases neither send nor relay it
+     */
+    record Ended(TransferId id, String reason, boolean sourceGone, Optional<String> cause) implements TransferMessage {
+        /** Longer codes belong to a later version. */
+        private static final int CAUSE_CHARS_MAX = 64;
+
+        public Ended {
+            reason = Texts.reason(reason);
+            cause = cause.filter(code -> code.length() <= CAUSE_CHARS_MAX);
+        }
+
+        /** Without a cause code. */
+        public Ended(TransferId id, String reason, boolean sourceGone) {
+            this(id, reason, sourceGone, Optional.empty());
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.ended(this);
+        }
+    }
+
+    /**
+     * Results that are news to the receiver.
+     *
+     * @param rosterCovered together with all results sent before on this link, these cover the whole roster of the root
+     */
+    record Results(TransferId id, List<ResultEntry> entries, boolean rosterCovered) implements TransferMessage {
+        public Results {
+            entries = List.copyOf(entries);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.results(this);
+        }
+    }
+
+    /**
+     * A part of the plan of the transfer's stripes, which goes from the root to all.
+     *
+     * @param epoch with {@code root} the version of the plan
+     * @param first place of the first of these seats among all
+     * @param seatCount seats of the whole plan
+     */
+    record Plan(TransferId id, long epoch, NodeId root, int first, int seatCount, List<StripePlan.Seat> seats)
+            implements TransferMessage {
+        public Plan {
+            seats = List.copyOf(seats);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.plan(this);
+        }
+    }
+
+    /** The limit of a transfer that was announced before has changed, which goes to all. */
+    record Limit(TransferId id, TransferLimit limit) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.limit(this);
+        }
+    }
+
+    /** What a member can receive and send, as it has measured: goes up to the root. The newest word counts. */
+    record AccessTold(NodeId member, AccessRate rate) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.accessTold(this);
+        }
+    }
+
+    /**
+     * The source has heard nothing of these members for long: goes up to the root, which says what became of those that it does not know.
+     */
+    record Missed(TransferId id, List<NodeId> members) implements TransferMessage {
+        public Missed {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.missed(this);
+        }
+    }
+
+    /** These members have asked for fetched content: goes up to the root, which plans for them from then on. */
+    record TakersJoined(TransferId id, List<NodeId> members) implements TransferMessage {
+        public TakersJoined {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.takersJoined(this);
+        }
+    }
+
+    /** These members do not keep fetched content any more: goes up to the root, which has nobody take it from them from then on. */
+    record TakersLeft(TransferId id, List<NodeId> members) implements TransferMessage {
+        public TakersLeft {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.takersLeft(this);
+        }
+    }
+
+    /**
+     * A member wants content from outside the group that nobody brings it: goes up to the root, which lets one member fetch it.
+     *
+     * @param stalledGrant number of the fetch of which it gets nothing more; 0 if it has heard of none
+     * @param preloads whether it brings the content to members that have not asked: then no other member is to give it instead
+     */
+    record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.claimFetch(this);
+        }
+    }
+
+    /** That member fetches the content for the group: goes down to it, the way that its claim has come. */
+    record FetchGranted(String key, NodeId member, long grant) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fetchGranted(this);
+        }
+    }
+
+    /**
+     * A fetch has brought something since this was last said, or waits for its first byte: goes up to the root.
+     *
+     * @param whole all of the content is there: the last word of the fetch
+     */
+    record FetchProgressed(String key, NodeId member, long grant, boolean whole) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fetchProgressed(this);
+        }
+    }
+
+    /** Somebody begins to fetch the content: goes to all, and who keeps it says so. */
+    record ContentSought(String key) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.contentSought(this);
+        }
+    }
+
+    /** That member keeps content that was sought: goes up to the root. */
+    record ContentKept(String key, NodeId member) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.contentKept(this);
+        }
+    }
+
+    /** One method per kind. */
+    interface Visitor {
+        void announce(Announce message);
+
+        void limit(Limit message);
+
+        void plan(Plan message);
+
+        void ended(Ended message);
+
+        void results(Results message);
+
+        void accessTold(AccessTold message);
+
+        void missed(Missed message);
+
+        void takersJoined(TakersJoined message);
+
+        void takersLeft(TakersLeft message);
+
+        void claimFetch(ClaimFetch message);
+
+        void fetchGranted(FetchGranted message);
+
+        void fetchProgressed(FetchProgressed message);
+
+        void contentSought(ContentSought message);
+
+        void contentKept(ContentKept message);
+    }
+}

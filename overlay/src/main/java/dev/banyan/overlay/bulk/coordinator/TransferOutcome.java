@@ -1,0 +1,91 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the source knows of its transfer: N of M members verified, and how far the others are. The source itself is not
+ * among the members.
+ *
+ * @param membersCount members the roster or a report has named so far
+ * @param verifiedCount those that have the whole file
+ * @param complete the source has all of the file, the root's roster is covered and nothing more is to be heard of any member; or the source has failed
+ * @param verified the names of those
+ * @param unverified all other members, by name
+ * @param absent names of members that were to get it and are not in the group; known once the roster is covered
+ * @param sourceFailure why the source itself cannot go on, if so
+ * @param hooks of members that have the file and run a hook for it, by name
+ * @param lackingBytes in a rehearsal: how much each member would have to get, by name
+ */
+public record TransferOutcome(
+        TransferId id,
+        int membersCount,
+        int verifiedCount,
+        boolean complete,
+        List<NodeId> verified,
+        List<ResultEntry> unverified,
+        List<String> absent,
+        Optional<String> sourceFailure,
+        SortedMap<String, HookRun> hooks,
+        SortedMap<String, Long> lackingBytes) {
+    public TransferOutcome {
+        verified = List.copyOf(verified);
+        unverified = List.copyOf(unverified);
+        absent = List.copyOf(absent);
+        hooks = Collections.unmodifiableSortedMap(new TreeMap<>(hooks));
+        lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
+    }
+
+    /** The state of every member that has one; without the bytes that a rehearsal found lacking. */
+    public List<ResultEntry> entries() {
+        List<ResultEntry> entries = new ArrayList<>(unverified);
+        for (NodeId node : verified) {
+            entries.add(
+                    new ResultEntry(node, 0, new MemberState.Verified(Optional.ofNullable(hooks.get(node.name())))));
+        }
+        return entries;
+    }
+
+    /**
+     * The same transfer with other members, among which the source may be.
+     *
+     * @param sourceDone false while the source still has to do what it has told the members to do
+     */
+    public TransferOutcome with(List<ResultEntry> entries, boolean sourceDone) {
+        List<NodeId> succeeded = new ArrayList<>();
+        List<ResultEntry> others = new ArrayList<>();
+        SortedMap<String, HookRun> runs = new TreeMap<>();
+        for (ResultEntry entry : entries) {
+            if (entry.state() instanceof MemberState.Verified state) {
+                succeeded.add(entry.node());
+                state.hook().ifPresent(run -> runs.put(entry.node().name(), run));
+            } else {
+                others.add(entry);
+            }
+        }
+        return new TransferOutcome(
+                id,
+                entries.size(),
+                succeeded.size(),
+                complete && sourceDone,
+                succeeded,
+                others,
+                absent.stream().filter(name -> !name.equals(id.source())).toList(),
+                sourceFailure,
+                runs,
+                lackingBytes);
+    }
+
+    /** For people: {@code 14 of 15 verified}. */
+    public String summary() {
+        return verifiedCount + " of " + membersCount + " verified";
+    }
+}

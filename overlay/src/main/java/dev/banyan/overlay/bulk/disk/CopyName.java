@@ -1,0 +1,42 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Where an unfinished copy lies that outlives its transfer. The names follow from {@link TransferHeader#fileKey}, so that the next
+ * transfer of the file finds what an earlier one left, and from a number, since several may be under way at a time.
+ *
+ * @param part the temporary file
+ * @param state says what is in it
+ * @param tree directory for what can be placed of a directory already
+ * @param wasThere whether there was a temporary file when this was made
+ */
+record CopyName(Path part, Path state, Path tree, boolean wasThere) {
+    /** Most copies of one file that are received into one directory at a time. */
+    static final int COPIES_MAX = 8;
+
+    /** All names that a copy of the file may have in the directory, first those of copies that are there. */
+    static List<CopyName> all(Path directory, TransferHeader header) throws StoreException {
+        List<CopyName> names = new ArrayList<>();
+        for (int number = 0; number < COPIES_MAX; number++) {
+            names.add(of(directory, header, number));
+        }
+        names.sort(Comparator.comparing(CopyName::wasThere).reversed());
+        return names;
+    }
+
+    /** @param number below {@link #COPIES_MAX} */
+    static CopyName of(Path directory, TransferHeader header, int number) throws StoreException {
+        String token = Digests.token(header.fileKey() + "/" + number);
+        Path part = SafeName.temporary(directory, StoredName.of(header), token, SafeName.PART);
+        Path state = SafeName.temporary(directory, StoredName.of(header), token, SafeName.STATE);
+        Path tree = SafeName.temporary(directory, StoredName.of(header), token, SafeName.TREE);
+        return new CopyName(part, state, tree, Files.exists(part, LinkOption.NOFOLLOW_LINKS));
+    }
+}

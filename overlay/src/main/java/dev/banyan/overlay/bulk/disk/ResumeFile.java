@@ -1,0 +1,304 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What is in an unfinished copy, in a file of fixed layout beside it, for a later life of this node or a later transfer of the file:
+ *
+ * <pre>
+ * identity   magic, u32 version, SHA-256 of {@link TransferHeader#fileKey}, u32 chunk size; 64 bytes in all
+ * claims     one byte per chunk, 1 = written; a byte, so that two threads never share one
+ * pages      per page its digests as they travel and a SHA-256 over the whole header, page number and digests
+ * </pre>
+ *
+ * <p>That of a stream has another version, and each claim lies in front of its page ({@link ResumeLayout}).
+ *
+ * <p>Nothing is synced: after a power cut claims may be there without their chunks, so a claim is never believed. A page that is torn, or
+ * that another transfer wrote, is noticed by its checksum. The file belongs to whoever holds the lock of the temporary file.
+ *
+ * <p>Blocking; several threads of the pool may claim at once. A fault of this file costs the resumption, never the
+ * transfer: it is logged once and nothing is claimed any more.
+ */
+final class ResumeFile {
+    private static final Logger LOG = LoggerFactory.getLogger(ResumeFile.class);
+    private static final byte[] MAGIC = "Banyan resume\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int KEY_AT = MAGIC.length + Integer.BYTES;
+    private static final int CHUNK_BYTES_AT = KEY_AT + Digests.DIGEST_BYTES;
+    private static final byte CLAIMED = 1;
+
+    private final Path path;
+    private final TransferHeader header;
+    private final ResumeLayout layout;
+    private final byte[] keyDigest;
+    private final byte[] headerDigest;
+    private final FileChannel channel;
+    private final BitSet claimed = new BitSet();
+    private final BitSet written = new BitSet();
+    private boolean faulty;
+
+    private ResumeFile(Path path, TransferHeader header, FileChannel channel) {
+        this.path = path;
+        this.header = header;
+        this.layout = new ResumeLayout(header);
+        this.keyDigest = Digests.ofAll(List.of(header.fileKey().getBytes(StandardCharsets.UTF_8)));
+        this.headerDigest = digestOf(header);
+        this.channel = channel;
+    }
+
+    /**
+     * Opens or creates the file; what it holds is looked at by {@link #read} or lost by {@link #reset}. Whatever else has
+     * its name and can be removed is replaced.
+     */
+    static ResumeFile open(Path path, TransferHeader header, FileOpener opener) throws IOException {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            Files.delete(path);
+        }
+        FileChannel channel = PrivateFile.open(path, opener);
+        PrivateFile.closeToOthers(path);
+        return new ResumeFile(path, header, channel);
+    }
+
+    /** Why the file says nothing about the file that is transferred; empty when it does. */
+    Optional<String> unusable() throws IOException {
+        long size = channel.size();
+        if (size < ResumeLayout.IDENTITY_BYTES) {
+            return Optional.of(size == 0 ? "it has no state file" : "its state file has " + size + " bytes");
+        }
+        byte[] found = read(0, ResumeLayout.IDENTITY_BYTES);
+        if (!Arrays.equals(found, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            return Optional.of("its state file is none of Banyan's");
+        }
+        int version = ByteBuffer.wrap(found).getInt(MAGIC.length);
+        if (version != layout.version()) {
+            return Optional.of("its state file has version " + version + ", this Banyan writes " + layout.version());
+        }
+        if (!Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, keyDigest, 0, keyDigest.length)) {
+            return Optional.of("its state file is that of another file");
+        }
+        return writtenFor(found)
+                        .filter(written -> new ResumeLayout(written).fits(size))
+                        .isPresent()
+                ? Optional.empty()
+                : Optional.of("its state file is damaged");
+    }
+
+    /** The header with the chunk size that the identity says; empty if there can be none such. */
+    private Optional<TransferHeader> writtenFor(byte[] identity) {
+        int chunkBytes = ByteBuffer.wrap(identity).getInt(CHUNK_BYTES_AT);
+        if (header.isStream()) {
+            // The chunks of streams go by settings alone, which hardly ever change.
+            return chunkBytes == header.chunkBytes() ? Optional.of(header) : Optional.empty();
+        }
+        try {
+            return Optional.of(new TransferHeader(
+                    header.id(),
+                    header.source(),
+                    header.fileName(),
+                    header.fileBytes(),
+                    header.traits(),
+                    chunkBytes,
+                    header.stripes(),
+                    header.chosen(),
+                    header.origin(),
+                    header.release()));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** What the file says, once it is usable. */
+    EarlierCopy read() throws IOException {
+        TransferHeader written =
+                writtenFor(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
+        readClaims(new ResumeLayout(written));
+        if (written.chunkBytes() != header.chunkBytes()) {
+            cutAnew(written);
+        }
+        TreeMap<Integer, byte[]> pages = new TreeMap<>();
+        for (int page = 0; page < header.pageCount(); page++) {
+            int first = header.firstChunk(page);
+            int firstClaimed = claimed.nextSetBit(first);
+            boolean isClaimed = firstClaimed >= 0 && firstClaimed < first + header.pageChunks(page);
+            byte[] digests = isClaimed ? readPage(page) : null;
+            if (digests != null) {
+                pages.put(page, digests);
+            }
+        }
+        return new EarlierCopy(claimed, pages);
+    }
+
+    private void readClaims(ResumeLayout written) throws IOException {
+        int count = written.claimCount(channel.size());
+        byte[] together = written.header().isStream() ? new byte[0] : read(written.claimAt(0), count);
+        for (int index = 0; index < count; index++) {
+            byte claim = together.length > 0 ? together[index] : read(written.claimAt(index), 1)[0];
+            claimed.set(index, claim == CLAIMED);
+        }
+    }
+
+    /** Claims in chunks of this transfer what is claimed in others: each that lies in those whole. */
+    private void cutAnew(TransferHeader written) throws IOException {
+        BitSet former = (BitSet) claimed.clone();
+        claimed.clear();
+        byte[] claims = new byte[header.chunkCount()];
+        for (int index = 0; index < claims.length; index++) {
+            long from = header.chunkOffset(index);
+            long last = from + header.chunkLength(index) - 1;
+            if (former.nextClearBit((int) (from / written.chunkBytes())) > last / written.chunkBytes()) {
+                claimed.set(index);
+                claims[index] = CLAIMED;
+            }
+        }
+        reset(claims);
+    }
+
+    /** Null if the page is torn or that of another transfer. */
+    private byte @Nullable [] readPage(int page) throws IOException {
+        int bytes = header.pageBytes(page);
+        byte[] slot = read(layout.pageAt(page), bytes + Digests.DIGEST_BYTES);
+        byte[] digests = Arrays.copyOf(slot, bytes);
+        return Arrays.equals(checksum(page, digests), 0, Digests.DIGEST_BYTES, slot, bytes, slot.length)
+                ? digests
+                : null;
+    }
+
+    /** Makes it the state of a copy without a chunk. */
+    void reset() throws IOException {
+        reset(new byte[0]);
+    }
+
+    /** The identity comes last: without it nothing else counts. */
+    private void reset(byte[] claims) throws IOException {
+        channel.truncate(0);
+        write(layout.bytesAtFirst() - 1, new byte[1]);
+        write(layout.claimAt(0), claims);
+        write(0, identity());
+    }
+
+    /**
+     * Claims that a chunk is written, after its page.
+     *
+     * @param page the digests of the chunk's page, as they travel; asked for once per page
+     */
+    synchronized void claim(int index, Supplier<byte[]> page) {
+        if (faulty) {
+            return;
+        }
+        try {
+            int number = header.pageOf(index);
+            if (!written.get(number)) {
+                // Also a page that is there: it may be a wrong one, or that of an earlier transfer.
+                byte[] digests = page.get();
+                ByteBuffer slot = ByteBuffer.allocate(digests.length + Digests.DIGEST_BYTES);
+                write(
+                        layout.pageAt(number),
+                        slot.put(digests).put(checksum(number, digests)).array());
+                written.set(number);
+            }
+            write(layout.claimAt(index), new byte[] {CLAIMED});
+            claimed.set(index);
+        } catch (ClosedChannelException e) {
+            faulty = true; // The transfer has ended; a claim less is a chunk fetched twice.
+        } catch (IOException e) {
+            faulty = true;
+            LOG.warn("{} will not go on after a restart: could not write {}: {}", header.id(), path, e.toString());
+        }
+    }
+
+    /** Whether no chunk is claimed, so that there is nothing to keep. */
+    synchronized boolean isEmpty() {
+        return claimed.isEmpty();
+    }
+
+    /** Closes the file, which stays. Repeated calls do nothing. */
+    void close() {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            LOG.warn("could not close {}: {}", path, e.toString());
+        }
+    }
+
+    /** Closes and removes the file. */
+    void remove() {
+        close();
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.warn("could not remove {}: {}; it is of no use any more", path, e.toString());
+        }
+    }
+
+    private byte[] identity() {
+        return ByteBuffer.allocate(ResumeLayout.IDENTITY_BYTES)
+                .put(MAGIC)
+                .putInt(layout.version())
+                .put(keyDigest)
+                .putInt(header.chunkBytes())
+                .array();
+    }
+
+    private byte[] checksum(int page, byte[] digests) {
+        byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(page).array();
+        return Digests.ofAll(List.of(headerDigest, number, digests));
+    }
+
+    private static byte[] digestOf(TransferHeader header) {
+        if (header.origin().isPresent()) {
+            // Whoever fetched it: the same key is the same content.
+            String content = header.fileKey() + "/" + header.chunkBytes();
+            return Digests.ofAll(List.of(content.getBytes(StandardCharsets.UTF_8)));
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeUTF(header.id().toString());
+            out.writeUTF(header.source().toString());
+            out.writeUTF(header.source().address());
+            out.writeUTF(header.fileName());
+            out.writeLong(header.fileBytes());
+            out.writeInt(header.traits().mode());
+            out.writeLong(header.traits().modifiedNanos());
+            out.writeInt(header.chunkBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot fail", e);
+        }
+        return Digests.ofAll(List.of(bytes.toByteArray()));
+    }
+
+    private byte[] read(long position, int length) throws IOException {
+        ByteBuffer into = ByteBuffer.allocate(length);
+        while (into.hasRemaining()) {
+            if (channel.read(into, position + into.position()) < 0) {
+                throw new IOException(path + " ends at " + (position + into.position()));
+            }
+        }
+        return into.array();
+    }
+
+    private void write(long position, byte[] bytes) throws IOException {
+        ByteBuffer from = ByteBuffer.wrap(bytes);
+        while (from.hasRemaining()) {
+            channel.write(from, position + from.position());
+        }
+    }
+}

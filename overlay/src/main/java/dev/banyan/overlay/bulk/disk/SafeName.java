@@ -1,0 +1,154 @@
+package dev.banyan.overlay.bulk.disk;
+
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns the file name a sender chose into a path that is directly inside one directory, or refuses it. */
+final class SafeName {
+    /** Longest file name in bytes of UTF-8 that common file systems take. */
+    static final int NAME_BYTES_MAX = 255;
+
+    /** How the name of a temporary file ends. */
+    static final String PART = ".part";
+
+    /** How the name of the file ends that says what is in the temporary one. */
+    static final String STATE = ".state";
+
+    /** How the name of the directory ends that holds what was placed of a directory already. */
+    static final String TREE = ".tree";
+
+    private SafeName() {}
+
+    /**
+     * The path of {@code name} in {@code directory}.
+     *
+     * <p>Both separators are refused on every system, so that a name means the same at each receiver; control characters
+     * are refused because the name is shown on terminals and in logs.
+     *
+     * @throws StoreException of kind {@link StoreException.Kind#NAME_REFUSED}
+     */
+    static Path resolve(Path directory, String name) throws StoreException {
+        if (name.isEmpty()) {
+            throw refused(name, "it is empty");
+        }
+        if (name.equals(".") || name.equals("..")) {
+            throw refused(name, "it names a directory");
+        }
+        for (int at = 0; at < name.length(); at++) {
+            char c = name.charAt(at);
+            if (c == '/' || c == '\\') {
+                throw refused(name, "it contains a path separator");
+            }
+            if (Character.isISOControl(c)) {
+                throw refused(name, "it contains the control character U+" + String.format("%04X", (int) c));
+            }
+        }
+        int bytes = utf8Bytes(name);
+        if (bytes > NAME_BYTES_MAX) {
+            throw refused(name.substring(0, 40) + "...", "it has " + bytes + " bytes, at most " + NAME_BYTES_MAX);
+        }
+        return inside(directory, name);
+    }
+
+    /**
+     * The path of a hidden file {@code .NAME.<transfer>SUFFIX} beside the final one; {@code NAME} is cut so that the whole
+     * still fits the file system, with either suffix.
+     *
+     * @param suffix {@link #PART}, {@link #STATE} or {@link #TREE}
+     */
+    static Path temporary(Path directory, String name, String transfer, String suffix) throws StoreException {
+        String tail = "." + transfer + suffix;
+        int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE);
+        if (room < 1) {
+            throw refused(transfer, "the transfer's id is too long for a file name");
+        }
+        String head = name;
+        while (utf8Bytes(head) > room) {
+            head = head.substring(0, head.offsetByCodePoints(head.length(), -1));
+        }
+        return resolve(directory, "." + head + tail);
+    }
+
+    /**
+     * Refuses a name that the file system takes for that of another file, as some do whatever the case, or however an accent is written: the
+     * one would replace the other.
+     */
+    static void requireOwnName(Path target) throws StoreException {
+        Path directory = target.getParent();
+        if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        List<Path> there = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            files.forEach(there::add);
+        } catch (AccessDeniedException e) {
+            return; // Files may be put here and not be listed: it is taken for the one of this very name.
+        } catch (IOException | DirectoryIteratorException e) {
+            throw StoreException.of("look for files in", directory, new IOException(e));
+        }
+        requireOwnName(target, there);
+    }
+
+    /** @param there what the directory says that it holds; the target exists */
+    static void requireOwnName(Path target, List<Path> there) throws StoreException {
+        if (there.contains(target)) {
+            return;
+        }
+        for (Path file : there) {
+            if (isOne(file, target)) {
+                throw refused(
+                        String.valueOf(target.getFileName()),
+                        "the file system there takes it for " + file + ", which would be replaced");
+            }
+        }
+    }
+
+    private static boolean isOne(Path file, Path other) {
+        try {
+            return Files.isSameFile(file, other);
+        } catch (IOException e) {
+            return false; // It is gone by now, or a link that leads nowhere.
+        }
+    }
+
+    private static Path inside(Path directory, String name) throws StoreException {
+        Path base = directory.toAbsolutePath().normalize();
+        try {
+            Path resolved = base.resolve(name).normalize();
+            if (!base.equals(resolved.getParent())) {
+                throw refused(name, "it leads out of the receive directory");
+            }
+            return resolved;
+        } catch (InvalidPathException e) {
+            throw refused(name, "this system cannot store it: " + e.getReason());
+        }
+    }
+
+    private static int utf8Bytes(String name) throws StoreException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newEncoder()
+                    .encode(CharBuffer.wrap(name))
+                    .remaining();
+        } catch (CharacterCodingException e) {
+            throw refused("(not printable)", "it is not valid Unicode");
+        }
+    }
+
+    private static StoreException refused(String name, String reason) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "refused the file name '" + name + "': " + reason + "; the sender must choose another name");
+    }
+}

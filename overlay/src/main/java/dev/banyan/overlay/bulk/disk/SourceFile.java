@@ -1,0 +1,248 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file being sent. It stays open for the whole transfer, so that renaming or removing it meanwhile does no harm; a
+ * change of its content is noticed by size and modification time and fails the transfer rather than mixing two versions.
+ *
+ * <p>Blocking; reads may run on several threads of the pool at once.
+ */
+public final class SourceFile implements SourceContent {
+    /** Stands in a text for bytes that are no characters. */
+    private static final char UNREADABLE = '\uFFFD';
+
+    private final Path path;
+    private final FileChannel channel;
+    private final long sizeBytes;
+    private volatile FileTime modified;
+    private final FileTraits traits;
+    private final @Nullable Object fileKey;
+
+    private SourceFile(
+            Path path,
+            FileChannel channel,
+            long sizeBytes,
+            FileTraits traits,
+            FileTime modified,
+            @Nullable Object fileKey) {
+        this.path = path;
+        this.channel = channel;
+        this.sizeBytes = sizeBytes;
+        this.modified = modified;
+        this.fileKey = fileKey;
+        this.traits = traits;
+    }
+
+    /**
+     * Opens a regular file for sending; a symbolic link is followed.
+     *
+     * @throws StoreException when it is missing, not a regular file or cannot be read
+     */
+    public static SourceFile open(Path path, FileOpener opener) throws StoreException {
+        try {
+            if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
+                throw new StoreException(Kind.IO, cannotSend(path) + "it is not a regular file");
+            }
+            FileChannel channel = opener.open(path, Set.of(StandardOpenOption.READ));
+            try {
+                BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+                FileTraits traits = Traits.of(path, attributes);
+                if (GeneratedContent.isIn(channel)) {
+                    try (FileChannel generated = channel) {
+                        return nameless(path, GeneratedContent.copyOf(path, generated), traits);
+                    }
+                }
+                return new SourceFile(
+                        path, channel, channel.size(), traits, attributes.lastModifiedTime(), attributes.fileKey());
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        } catch (NoSuchFileException e) {
+            throw new StoreException(Kind.IO, cannotSend(path) + whyMissing(path), e);
+        } catch (AccessDeniedException e) {
+            throw new StoreException(
+                    Kind.IO,
+                    cannotSend(path) + "user " + System.getProperty("user.name")
+                            + ", who runs this node, may not read it; permit it, or send the content as a stream",
+                    e);
+        } catch (IOException e) {
+            throw StoreException.of("open for sending", path, e);
+        }
+    }
+
+    private static String whyMissing(Path path) throws StoreException {
+        if (Files.isSymbolicLink(path)) {
+            try {
+                return "it is a link to " + Files.readSymbolicLink(path) + ", which does not exist";
+            } catch (IOException e) {
+                throw StoreException.of("open for sending", path, e);
+            }
+        }
+        return path.toString().indexOf(UNREADABLE) < 0
+                ? "it does not exist"
+                : "its name is not valid UTF-8, so nobody could be told it; rename the file, or send its content under another"
+                        + " name: banyan send - --name NAME < FILE";
+    }
+
+    private static String cannotSend(Path path) {
+        return "cannot send " + path.toAbsolutePath() + ": ";
+    }
+
+    /**
+     * Takes over an open file that has no name any more.
+     *
+     * @param former the path it had; whatever is there now is another file
+     */
+    public static SourceFile nameless(Path former, FileChannel channel, long sizeBytes) {
+        return new SourceFile(former, channel, sizeBytes, FileTraits.UNKNOWN, FileTime.fromMillis(0), new Object());
+    }
+
+    private static SourceFile nameless(Path path, FileChannel content, FileTraits traits) throws IOException {
+        return new SourceFile(path, content, content.size(), traits, FileTime.fromMillis(0), new Object());
+    }
+
+    /**
+     * Goes on with a file that was received, and that its application may change from now on.
+     *
+     * @param path that it has or is about to get
+     * @param channel which stays with the caller
+     */
+    static SourceFile received(Path path, FileChannel channel, BasicFileAttributes attributes) {
+        return new SourceFile(
+                path,
+                channel,
+                attributes.size(),
+                FileTraits.UNKNOWN,
+                attributes.lastModifiedTime(),
+                attributes.fileKey());
+    }
+
+    @Override
+    public Path path() {
+        return path;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Its mode and modification time when it was opened. */
+    @Override
+    public FileTraits traits() {
+        return traits;
+    }
+
+    /**
+     * Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity must suffice.
+     *
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} when the file is no longer what it was
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        readUnchecked(position, length, into);
+        // After reading: a change meanwhile must not go out as if it were the file.
+        checkUnchanged();
+    }
+
+    private void readUnchecked(long position, int length, ByteBuf into) throws StoreException {
+        if (position < 0 || length < 0 || position > sizeBytes - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + path + " of " + sizeBytes + " bytes");
+        }
+        try {
+            Positional.read(channel, position, length, into);
+        } catch (IOException e) {
+            checkUnchanged();
+            throw StoreException.of("read", path, e);
+        }
+    }
+
+    /**
+     * Compares size and modification time with those at the opening. A file that was renamed or removed meanwhile is
+     * unchanged: the open one is still read, and another file under its old name does not matter.
+     *
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED}
+     */
+    public void checkUnchanged() throws StoreException {
+        try {
+            long now = channel.size();
+            if (now != sizeBytes) {
+                throw changed("it had " + sizeBytes + " bytes, now " + now);
+            }
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (Objects.equals(fileKey, attributes.fileKey()) && !modified.equals(attributes.lastModifiedTime())) {
+                throw changed("it was written at " + attributes.lastModifiedTime() + ", after the transfer began");
+            }
+        } catch (NoSuchFileException e) {
+            // It has another name by now, or none.
+            return;
+        } catch (IOException e) {
+            throw StoreException.of("look at", path, e);
+        }
+    }
+
+    /** Closes the file; running reads fail. Repeated calls do nothing. */
+    @Override
+    public void close() throws StoreException {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw StoreException.of("close", path, e);
+        }
+    }
+
+    /** Nobody may read meanwhile: the file gets other traits, which is no change of it. */
+    @Override
+    public void keep(FileTraits others) throws StoreException {
+        checkUnchanged();
+        if (!hasItsName()) {
+            throw new StoreException(
+                    Kind.SOURCE_CHANGED,
+                    path + " was what is sent, and was replaced or removed meanwhile; send it again");
+        }
+        Traits.give(path, others, path);
+        try {
+            modified = Files.getLastModifiedTime(path);
+            channel.force(true);
+        } catch (IOException e) {
+            throw StoreException.of("sync", path, e);
+        }
+    }
+
+    /** Whether the path it was opened by still stands for it. */
+    private boolean hasItsName() throws StoreException {
+        try {
+            return Files.exists(path)
+                    && Objects.equals(
+                            fileKey,
+                            Files.readAttributes(path, BasicFileAttributes.class)
+                                    .fileKey());
+        } catch (IOException e) {
+            throw StoreException.of("look at", path, e);
+        }
+    }
+
+    private StoreException changed(String how) {
+        return new StoreException(
+                Kind.SOURCE_CHANGED,
+                "the file " + path.toAbsolutePath() + " changed while it was being sent: " + how
+                        + "; send it again when nobody writes to it");
+    }
+}

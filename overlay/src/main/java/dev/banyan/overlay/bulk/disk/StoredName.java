@@ -1,0 +1,85 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** The name that a received file has on disk. */
+public final class StoredName {
+    /** The subdirectory of a version that holds its files. */
+    public static final String FILES = "files";
+
+    private static final String VERSIONS = ".versions";
+
+    private StoredName() {}
+
+    /**
+     * Where the versions of a directory are stored; the target is a link to one of them. The name has no leading dot unless the target's has,
+     * because web frameworks refuse to serve files below a hidden directory.
+     */
+    public static Path versions(Path target) {
+        String name = String.valueOf(target.getFileName());
+        return name.startsWith(".") ? hiddenVersions(target) : target.resolveSibling(name + VERSIONS);
+    }
+
+    /** Where older nodes stored the versions, and where they go if something else has the name of {@link #versions}. */
+    public static Path hiddenVersions(Path target) {
+        return target.resolveSibling("." + target.getFileName() + VERSIONS);
+    }
+
+    /** Whether this is a directory with the name of {@link #versions} or {@link #hiddenVersions}. */
+    public static boolean isVersions(Path path) {
+        String name = String.valueOf(path.getFileName());
+        return name.length() > VERSIONS.length() + (name.startsWith(".") ? 1 : 0)
+                && name.endsWith(VERSIONS)
+                && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** The name of the directory whose versions are stored there. */
+    public static String ofVersions(Path versions) {
+        String name = String.valueOf(versions.getFileName());
+        return name.substring(name.startsWith(".") ? 1 : 0, name.length() - VERSIONS.length());
+    }
+
+    /** Whether this is the link to a version of a received directory. */
+    public static boolean isReceivedDirectory(Path target) throws IOException {
+        return linkedVersion(target).isPresent();
+    }
+
+    /** The directory of the version that the target links to, also if an operator has replaced the link by an absolute one; empty if it is no such link. */
+    public static Optional<Path> linkedVersion(Path target) throws IOException {
+        if (!Files.isSymbolicLink(target)) {
+            return Optional.empty();
+        }
+        Path files = target.resolveSibling(Files.readSymbolicLink(target)).normalize();
+        int count = files.getNameCount();
+        if (count >= 3 && files.endsWith(FILES)) {
+            for (Path versions : List.of(versions(target), hiddenVersions(target))) {
+                Path version = versions.resolve(files.getName(count - 2));
+                Path own = version.resolve(FILES);
+                if (own.normalize().equals(files)
+                        || (Files.exists(own) && Files.exists(target) && Files.isSameFile(own, target))) {
+                    return Optional.of(version);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The one that its source gives it; of fetched content one that follows from the key, so that it is found again. */
+    static String of(TransferHeader header) {
+        return header.origin().map(OriginFetch::key).map(StoredName::of).orElse(header.fileName());
+    }
+
+    /** The name of fetched content. */
+    public static String of(String key) {
+        return HexFormat.of().formatHex(Digests.ofAll(List.of(key.getBytes(StandardCharsets.UTF_8))));
+    }
+}

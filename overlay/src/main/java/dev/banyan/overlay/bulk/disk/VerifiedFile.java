@@ -1,0 +1,100 @@
+package dev.banyan.overlay.bulk.disk;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/** A file that is read only in whole chunks, each compared with its SHA-256 before any of it is returned. Blocking; several threads. */
+public final class VerifiedFile implements ChunkFile {
+    /** The expected digests. */
+    @FunctionalInterface
+    public interface ChunkDigests {
+        /** The SHA-256 of a chunk that is readable. */
+        byte[] of(int index) throws StoreException;
+    }
+
+    private final ChunkFile file;
+    private final long sizeBytes;
+    private final int chunkBytes;
+    private final ChunkDigests digests;
+
+    /** Wraps a file. Closing the result closes it. */
+    public VerifiedFile(ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests) {
+        this.file = file;
+        this.sizeBytes = sizeBytes;
+        this.chunkBytes = chunkBytes;
+        this.digests = digests;
+    }
+
+    /** The length of the whole file. */
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** The length of every chunk except the last. */
+    public int chunkBytes() {
+        return chunkBytes;
+    }
+
+    /** The number of chunks of the whole file. */
+    public int chunkCount() {
+        return Math.toIntExact((sizeBytes + chunkBytes - 1) / chunkBytes);
+    }
+
+    /** The expected SHA-256 of a chunk. */
+    public byte[] digest(int index) throws StoreException {
+        return digests.of(index);
+    }
+
+    /**
+     * Appends verified bytes. A range that is not aligned to chunks costs a read of the chunks that it touches.
+     *
+     * @throws StoreException of kind {@link StoreException.Kind#SOURCE_CHANGED} if a chunk has another digest
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        long end = position + length;
+        long at = position;
+        while (at < end) {
+            int index = (int) (at / chunkBytes);
+            long start = (long) index * chunkBytes;
+            int size = (int) Math.min(chunkBytes, sizeBytes - start);
+            int part = (int) (Math.min(end, start + size) - at);
+            if (part == size) {
+                readChunk(index, size, into);
+            } else {
+                ByteBuf chunk = Unpooled.wrappedBuffer(new byte[size]).clear();
+                readChunk(index, size, chunk);
+                into.writeBytes(chunk, (int) (at - start), part);
+            }
+            at += part;
+        }
+    }
+
+    /** Reads the whole file. The buffer is valid only during the call. */
+    public void forEachChunk(Consumer<ByteBuffer> reader) throws StoreException {
+        ByteBuf chunk = Unpooled.wrappedBuffer(new byte[(int) Math.min(chunkBytes, sizeBytes)]);
+        for (long position = 0; position < sizeBytes; position += chunkBytes) {
+            read(position, (int) Math.min(chunkBytes, sizeBytes - position), chunk.clear());
+            reader.accept(chunk.nioBuffer());
+        }
+    }
+
+    private void readChunk(int index, int size, ByteBuf into) throws StoreException {
+        int begin = into.writerIndex();
+        file.read((long) index * chunkBytes, size, into);
+        if (!Arrays.equals(Digests.ofChunk(into.slice(begin, size)), digests.of(index))) {
+            into.writerIndex(begin);
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "the cached copy is damaged at offset " + (long) index * chunkBytes + "; check the disk");
+        }
+    }
+
+    @Override
+    public void close() throws StoreException {
+        file.close();
+    }
+}

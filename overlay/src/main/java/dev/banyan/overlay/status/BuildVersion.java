@@ -1,0 +1,29 @@
+package dev.banyan.overlay.status;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Properties;
+
+/** The version of Banyan that runs here, as its jar was released. */
+public final class BuildVersion {
+    private static final String VERSION = read();
+
+    private BuildVersion() {}
+
+    /** Such as {@code 0.1.0}. */
+    public static String get() {
+        return VERSION;
+    }
+
+    private static String read() {
+        Properties properties = new Properties();
+        try (InputStream in = BuildVersion.class.getResourceAsStream("version.properties")) {
+            properties.load(Objects.requireNonNull(in, "version.properties is missing in the jar"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return properties.getProperty("version", "unknown");
+    }
+}

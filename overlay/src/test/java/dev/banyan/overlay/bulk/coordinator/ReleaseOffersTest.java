@@ -1,0 +1,155 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.Fixtures;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** How long releases stay on offer, and which of two ends the other. In these tests {@code keep} is 10 s and {@code orphan-keep} 5 s. */
+class ReleaseOffersTest extends OneDirectory {
+    private static final NodeId BUILD = Fixtures.node("build");
+
+    private static TransferHeader release(NodeId source, String name, long sentMillis, String... to) {
+        return new TransferHeader(
+                new TransferId(source.name(), source.incarnation(), sentMillis),
+                source,
+                name,
+                10,
+                FileTraits.UNKNOWN,
+                TransferHeader.CHUNK_BYTES_MIN,
+                1,
+                Optional.of(new Takers(List.of(to))),
+                Optional.empty(),
+                Optional.of(new Release(Release.FORMAT, "0".repeat(64), 5, 1, false).sentAt(sentMillis)));
+    }
+
+    private List<TransferId> ended() {
+        return effects(DirectoryEffect.End.class).stream()
+                .map(DirectoryEffect.End::id)
+                .toList();
+    }
+
+    private void receiveFromASenderThatLeaves(TransferHeader header) {
+        membersAttached(members(SELF, header.source()));
+        from(CHILD, announce(header, true));
+        assertThat(effects(DirectoryEffect.Start.class))
+                .as("the start of " + header.id())
+                .hasSize(1);
+        localState(header.id(), new MemberState.Verified());
+        detached(header.source(), TreeEvent.Departure.LEFT);
+    }
+
+    @Test
+    void theOfferOutlastsItsSender() {
+        TransferHeader header = release(BUILD, "app", 1);
+        neighbours();
+        receiveFromASenderThatLeaves(header);
+
+        after(9_000);
+        assertThat(ended()).isEmpty();
+        after(1_000);
+        assertThat(ended()).containsExactly(header.id());
+    }
+
+    @Test
+    void theRootWithdrawsTheOfferOfASenderThatLeftWhenANewerOneComes() {
+        TransferHeader header = release(BUILD, "app", 1);
+        neighbours();
+        receiveFromASenderThatLeaves(header);
+
+        send(release(SELF, "app", 2));
+
+        assertThat(ended()).containsExactly(header.id());
+    }
+
+    @Test
+    void offersOfSendersThatLeftMakeRoomForNewTransfers() {
+        neighbours();
+        for (int job = 1; job <= 20; job++) {
+            TransferHeader header = release(Fixtures.node("job-" + job), "app-" + job, job);
+            receiveFromASenderThatLeaves(header);
+        }
+    }
+
+    @Test
+    void aSenderEndsItsReleaseOnlyForALaterOneThatCoversAllItsRecipients() {
+        TransferHeader own = release(SELF, "app", 5);
+        neighbours().send(own);
+
+        from(PARENT, announce(release(BUILD, "app", 4), false));
+        assertThat(ended()).doesNotContain(own.id());
+        from(PARENT, announce(release(BUILD, "app", 6, "x"), false));
+        assertThat(ended()).doesNotContain(own.id());
+        from(PARENT, announce(release(BUILD, "app", 7), false));
+        assertThat(ended()).contains(own.id());
+    }
+
+    private static TransferHeader file(NodeId source, long number, long sentMillis, String... to) {
+        return new TransferHeader(
+                        new TransferId(source.name(), source.incarnation(), number),
+                        source,
+                        "app",
+                        10,
+                        FileTraits.UNKNOWN,
+                        TransferHeader.CHUNK_BYTES_MIN,
+                        1,
+                        Optional.of(new Takers(List.of(to))))
+                .sentAt(sentMillis);
+    }
+
+    @Test
+    void aSenderEndsItsFileOnlyForALaterFileThatCoversAllItsRecipients() {
+        TransferHeader own = file(SELF, 1, 5);
+        neighbours().send(own);
+
+        from(PARENT, announce(file(BUILD, 1, 4), false));
+        from(PARENT, announce(file(BUILD, 2, 0), false));
+        from(PARENT, announce(file(BUILD, 3, 6, "x"), false));
+        from(PARENT, announce(release(BUILD, "app", 7), false));
+        assertThat(ended()).doesNotContain(own.id());
+        from(PARENT, announce(file(BUILD, 8, 8), false));
+        assertThat(ended()).contains(own.id());
+    }
+
+    @Test
+    void slowInputDoesNotEndAFileThatItsNodeHasSentInTheMeantime() {
+        neighbours().send(file(SELF, 1, 6, "x"));
+
+        send(file(SELF, 2, 5));
+
+        assertThat(ended()).isEmpty();
+        assertThat(effects(DirectoryEffect.Refused.class))
+                .singleElement()
+                .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded by a later send"));
+    }
+
+    @Test
+    void aFileIsTheSameTransferAfterAnOlderRelayHasDroppedItsClockReading() {
+        neighbours().from(PARENT, announce(file(BUILD, 1, 6), false));
+
+        from(CHILD, announce(file(BUILD, 1, 0), false));
+
+        assertThat(effects(DirectoryEffect.Refused.class)).isEmpty();
+    }
+
+    @Test
+    void aReleaseThatWasOvertakenWhileItWasScannedIsRefused() {
+        neighbours().from(PARENT, announce(release(BUILD, "app", 6), false));
+
+        send(release(SELF, "app", 5));
+
+        assertThat(effects(DirectoryEffect.Refused.class))
+                .singleElement()
+                .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded"));
+    }
+}

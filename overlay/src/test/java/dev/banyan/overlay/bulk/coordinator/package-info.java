@@ -1,0 +1,4 @@
+@NullMarked
+package dev.banyan.overlay.bulk.coordinator;
+
+import org.jspecify.annotations.NullMarked;
