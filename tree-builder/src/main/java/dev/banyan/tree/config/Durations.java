@@ -21,4 +21,26 @@ public final class Durations {
                 ? seconds.movePointRight(3).stripTrailingZeros().toPlainString() + " ms"
                 : seconds.stripTrailingZeros().toPlainString() + " s";
     }
+
+    /**
+     * Returns a measured time at a precision that suits its size, such as {@code 0.4 ms}, {@code 41 ms}, {@code 11.3 s},
+     * {@code 5 min 7 s} or {@code 2 h 3 min}. Further digits are cut off.
+     */
+    public static String rounded(Duration duration) {
+        if (duration.isNegative()) {
+            return "-" + rounded(duration.negated());
+        }
+        long seconds = duration.getSeconds();
+        if (seconds >= HOUR_SECONDS) {
+            int minutes = duration.toMinutesPart();
+            return duration.toHours() + " h" + (minutes == 0 ? "" : " " + minutes + " min");
+        }
+        if (seconds >= MINUTE_SECONDS) {
+            int rest = duration.toSecondsPart();
+            return duration.toMinutes() + " min" + (rest == 0 ? "" : " " + rest + " s");
+        }
+        long nanos = duration.toNanos();
+        long stepNanos = seconds > 0 ? 100_000_000 : duration.toMillis() >= 10 ? 1_000_000 : 100_000;
+        return nanos < stepNanos ? "0 ms" : text(Duration.ofNanos(nanos - nanos % stepNanos));
+    }
 }
