@@ -95,7 +95,7 @@ public final class OverlayNode implements Overlay {
     private final AtomicLong transferNumbers = new AtomicLong();
     private final AtomicInteger publisherNumbers = new AtomicInteger();
     private final ConcurrentHashMap<String, GroupMember> groups = new ConcurrentHashMap<>();
-    private final NodeReport report = new NodeReport(this, groups.values());
+    private final StatusReporter report = new StatusReporter(this, groups.values());
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final CompletableFuture<Done> finished = new CompletableFuture<>();
     private final CompletionStage<Done> ended = Callbacks.handOver(finished);
@@ -302,7 +302,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** How the node stands. */
-    public NodeReport report() {
+    public StatusReporter report() {
         return report;
     }
 

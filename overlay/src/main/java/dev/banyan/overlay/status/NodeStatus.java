@@ -56,48 +56,6 @@ public record NodeStatus(
         slow = List.copyOf(slow);
     }
 
-    /** A status that does not say how transfers ended. */
-    public NodeStatus(
-            String name,
-            String cluster,
-            String group,
-            long pid,
-            long incarnation,
-            String controlAddress,
-            String dataAddress,
-            double uptimeSeconds,
-            Pauses pauses,
-            Membership membership,
-            Place place,
-            Traffic traffic,
-            TopicStats topics,
-            List<Slow> slow,
-            int transfersRunning,
-            int transfersKept) {
-        this(
-                name,
-                cluster,
-                group,
-                pid,
-                incarnation,
-                controlAddress,
-                dataAddress,
-                uptimeSeconds,
-                pauses,
-                membership,
-                place,
-                traffic,
-                topics,
-                slow,
-                transfersRunning,
-                transfersKept,
-                null,
-                null,
-                null,
-                null,
-                null);
-    }
-
     /**
      * How far the transfers under way are.
      *
@@ -177,7 +135,7 @@ public record NodeStatus(
     public record Fetched(long fromStore, long fromGroup, long fromOrigin) {}
 
     /**
-     * How often transfers ended in each way: COMPLETE, PARTIAL, NOBODY, CANCELLED or FAILED, as {@link dev.banyan.server.admin.TransferReport} says. Ways that
+     * How often transfers ended in each way: COMPLETE, PARTIAL, NOBODY, CANCELLED or FAILED, as {@link dev.banyan.server.admin.json.TransferReport} says. Ways that
      * never came are there with 0.
      *
      * @param sent of files that this node sent
@@ -230,12 +188,7 @@ public record NodeStatus(
             String address,
             String status,
             boolean reachable,
-            @Nullable String version) {
-        /** Of which the version is not known. */
-        public Member(String name, String address, String status, boolean reachable) {
-            this(name, address, status, reachable, null);
-        }
-    }
+            @Nullable String version) {}
 
     /**
      * A place in the tree.
@@ -287,27 +240,5 @@ public record NodeStatus(
             SortedMap<String, Long> linkEnds,
             long messagesIgnored,
             long protocolErrors,
-            long distrusted) {
-        /** Of a node that has understood all. */
-        public Traffic(
-                long treeBytesSent,
-                long bulkBytesSent,
-                long bytesReceived,
-                long upLimitBitsPerSecond,
-                long downLimitBitsPerSecond,
-                long sourceLimitBitsPerSecond,
-                SortedMap<String, Long> linkEnds) {
-            this(
-                    treeBytesSent,
-                    bulkBytesSent,
-                    bytesReceived,
-                    upLimitBitsPerSecond,
-                    downLimitBitsPerSecond,
-                    sourceLimitBitsPerSecond,
-                    linkEnds,
-                    0,
-                    0,
-                    0);
-        }
-    }
+            long distrusted) {}
 }

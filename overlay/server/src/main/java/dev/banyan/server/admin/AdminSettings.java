@@ -21,6 +21,9 @@ public record AdminSettings(
         Duration requestTimeout,
         int streamLimit,
         Optional<AdminToken> readToken) {
+    /** Upper bound of {@code stream-limit}. Each stream occupies a connection, and other requests need some too. */
+    public static final int STREAM_LIMIT_MAX = 48;
+
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
@@ -36,7 +39,7 @@ public record AdminSettings(
                 section.intBetween(0, 65_535, "port"),
                 (int) section.bytesBetween(KIB, 16 * MIB, "request-limit"),
                 section.positiveDuration("request-timeout"),
-                section.intBetween(1, HttpSettings.STREAMS_MAX, "stream-limit"),
+                section.intBetween(1, STREAM_LIMIT_MAX, "stream-limit"),
                 ReadTokenFile.read(section, "read-token-file"));
     }
 

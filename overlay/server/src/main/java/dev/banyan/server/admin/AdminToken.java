@@ -26,7 +26,7 @@ public final class AdminToken {
     }
 
     /** One that the operator has chosen. */
-    static AdminToken of(String chosen) {
+    public static AdminToken of(String chosen) {
         return new AdminToken(chosen);
     }
 
@@ -36,7 +36,8 @@ public final class AdminToken {
                 digits.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
     }
 
-    String digits() {
+    /** Returns the secret itself. Never log it. */
+    public String digits() {
         return digits;
     }
 

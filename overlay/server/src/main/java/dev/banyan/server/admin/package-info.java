@@ -1,9 +1,9 @@
 /**
- * The admin interface of a node: HTTP with JSON on a loopback address, guarded by a token in a file that only the node's user can
- * read. {@code docs/reference/admin-api.md} lists the paths.
+ * The contract of a standalone node's admin API: its settings, its tokens, the files through which local tools find it,
+ * and the {@link dev.banyan.server.admin.AdminBackend} that it calls. {@code docs/reference/admin-api.md} lists the paths.
  *
- * <p>Flows in: requests of an operator's tools. Flows out: reports (the records here are the JSON), orders to an {@link
- * dev.banyan.server.admin.AdminBackend}. Must not be here: how a node does what it is asked.
+ * <p>The HTTP server is in {@code routes} and the response bodies are in {@code json}. The backend is implemented
+ * elsewhere.
  */
 @NullMarked
 package dev.banyan.server.admin;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.QuestionLine;
+import dev.banyan.server.admin.json.QuestionLine;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.AnswersReport;
+import dev.banyan.server.admin.json.AnswersReport;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;

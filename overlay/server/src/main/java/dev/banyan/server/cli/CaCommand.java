@@ -3,7 +3,7 @@ package dev.banyan.server.cli;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.server.ca.AuthorityDirectory;
+import dev.banyan.server.ca.CaDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class CaCommand {
         requireName("--cluster", cluster, NodeConfig.isName(cluster), "");
         Instant end;
         try {
-            end = new AuthorityDirectory(directory).create(cluster, lifetime(days), Instant.now());
+            end = new CaDirectory(directory).create(cluster, lifetime(days), Instant.now());
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -111,11 +111,11 @@ public final class CaCommand {
         requireName(
                 "NODE", node, NodeConfig.isNodeName(node), ", or a fully qualified host name of up to 128 characters");
         Path target = into == null ? directory.resolve(node) : into;
-        AuthorityDirectory.Issued issued;
+        CaDirectory.Issued issued;
         try {
-            issued = new AuthorityDirectory(directory)
+            issued = new CaDirectory(directory)
                     .issue(
-                            new AuthorityDirectory.Order(
+                            new CaDirectory.Request(
                                     node, lifetime(days), target, others == null ? List.of() : others, replace),
                             Instant.now());
         } catch (IOException e) {

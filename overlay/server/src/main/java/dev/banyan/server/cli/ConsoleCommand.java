@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.ConsoleCode;
+import dev.banyan.server.admin.json.ConsoleCode;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;

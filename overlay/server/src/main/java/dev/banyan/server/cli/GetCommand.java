@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.origin.Origin;
 import dev.banyan.overlay.origin.core.HttpUrl;
-import dev.banyan.server.admin.SendReport;
+import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.tree.config.BitRate;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

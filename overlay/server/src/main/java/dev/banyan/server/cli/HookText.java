@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.HookLine;
+import dev.banyan.server.admin.json.HookLine;
 import java.util.List;
 
 /** How the hook of a member stands, for people. */

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.json.JournalEntry;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.json.JournalEntry;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

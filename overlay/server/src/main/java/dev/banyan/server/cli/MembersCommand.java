@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.MemberLine;
+import dev.banyan.server.admin.json.MemberLine;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;

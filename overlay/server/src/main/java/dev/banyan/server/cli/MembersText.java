@@ -1,8 +1,8 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.TransferMembers;
-import dev.banyan.server.admin.TransferMembers.Member;
-import dev.banyan.server.admin.TransferReport;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferMembers.Member;
+import dev.banyan.server.admin.json.TransferReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

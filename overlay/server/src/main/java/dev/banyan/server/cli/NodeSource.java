@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.origin.NotSharedException;
-import dev.banyan.server.admin.FetchHeaders;
+import dev.banyan.server.admin.json.FetchHeaders;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.SendReport;
-import dev.banyan.server.admin.UploadReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.origin.Origin;
 import dev.banyan.overlay.origin.OriginException;
-import dev.banyan.server.admin.SendReport;
+import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.mirror.ImageName;
 import dev.banyan.server.mirror.ImageRegistry;
 import dev.banyan.server.mirror.MirrorSettings;

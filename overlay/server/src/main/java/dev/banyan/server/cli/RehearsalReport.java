@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.SendReport;
+import dev.banyan.server.admin.json.SendReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

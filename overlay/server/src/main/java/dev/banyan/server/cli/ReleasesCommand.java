@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.ReleasesReport;
-import dev.banyan.server.admin.ReleasesReport.Version;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.ReleasesReport.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

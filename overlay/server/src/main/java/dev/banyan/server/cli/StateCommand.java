@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.ValueLine;
+import dev.banyan.server.admin.json.ValueLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.TopicLine;
+import dev.banyan.server.admin.json.TopicLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Locale;

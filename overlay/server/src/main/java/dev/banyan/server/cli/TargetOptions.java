@@ -3,7 +3,7 @@ package dev.banyan.server.cli;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.recipients.Recipients;
-import dev.banyan.server.admin.MemberLine;
+import dev.banyan.server.admin.json.MemberLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

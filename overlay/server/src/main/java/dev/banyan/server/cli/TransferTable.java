@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.HookLine;
-import dev.banyan.server.admin.TransferReport;
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.TransferReport;
 import java.util.ArrayList;
 import java.util.List;
 

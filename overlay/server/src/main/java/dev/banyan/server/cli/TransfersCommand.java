@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.TransferReport;
+import dev.banyan.server.admin.json.TransferReport;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

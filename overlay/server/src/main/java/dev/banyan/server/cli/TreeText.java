@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.TreeReport;
+import dev.banyan.server.admin.json.TreeReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

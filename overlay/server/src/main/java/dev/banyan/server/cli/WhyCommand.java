@@ -1,6 +1,6 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.WhyReport;
+import dev.banyan.server.admin.json.WhyReport;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.server.admin.JournalEntry;
-import dev.banyan.server.admin.WhyReport;
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.WhyReport;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

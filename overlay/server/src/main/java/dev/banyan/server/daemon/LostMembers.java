@@ -1,7 +1,7 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.ClusterView;
-import dev.banyan.server.admin.TreeReport;
+import dev.banyan.server.admin.json.TreeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

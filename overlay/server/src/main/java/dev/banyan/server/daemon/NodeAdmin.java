@@ -27,16 +27,16 @@ import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
-import dev.banyan.server.admin.Health;
-import dev.banyan.server.admin.HookLine;
-import dev.banyan.server.admin.JournalEntry;
-import dev.banyan.server.admin.ReloadReport;
-import dev.banyan.server.admin.SendReport;
-import dev.banyan.server.admin.TopicReport;
-import dev.banyan.server.admin.TransferMembers;
-import dev.banyan.server.admin.TransferReport;
-import dev.banyan.server.admin.TreeReport;
-import dev.banyan.server.admin.WhyReport;
+import dev.banyan.server.admin.json.Health;
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.ReloadReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.admin.json.WhyReport;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -70,7 +70,7 @@ final class NodeAdmin implements AdminBackend {
     private final OverlayNode node;
     private final GroupMember group;
     private final Supplier<ReloadReport> reload;
-    private final SentFiles sent;
+    private final SubmittedTransfers sent;
     private final LostMembers lost = new LostMembers();
 
     /** @param reload reads the configuration again; may block */
@@ -78,7 +78,7 @@ final class NodeAdmin implements AdminBackend {
         this.node = node;
         this.group = group;
         this.reload = reload;
-        this.sent = new SentFiles(
+        this.sent = new SubmittedTransfers(
                 node.name(), group, node.settings().group().directory().endedMax());
         watchMembers();
     }
@@ -170,7 +170,7 @@ final class NodeAdmin implements AdminBackend {
     public Optional<CompletionStage<WhyReport>> why(String member) {
         return group.why(member)
                 .map(change -> change.thenApply(last ->
-                        new WhyReport(member, last.flatMap(JournalLines::of).orElse(null))));
+                        new WhyReport(member, last.flatMap(JournalEntries::of).orElse(null))));
     }
 
     @Override
@@ -342,7 +342,7 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public List<JournalEntry> journal(int limit) {
         List<JournalEntry> entries = group.journal().stream()
-                .map(JournalLines::of)
+                .map(JournalEntries::of)
                 .flatMap(Optional::stream)
                 .toList();
         return entries.subList(Math.max(0, entries.size() - limit), entries.size());

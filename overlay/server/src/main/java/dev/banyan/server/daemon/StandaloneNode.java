@@ -10,10 +10,10 @@ import dev.banyan.overlay.group.GroupMember;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.admin.AdminFiles;
-import dev.banyan.server.admin.AdminServer;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
 import dev.banyan.server.admin.console.ConsoleSessions;
+import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.mirror.MirrorServer;
 import dev.banyan.server.tracing.TraceExport;
 import dev.banyan.server.tracing.TracingSettings;
@@ -41,7 +41,7 @@ public final class StandaloneNode implements AutoCloseable {
     private final AdminFiles files;
     private final AdminToken token;
     private final ConsoleSessions consoles = new ConsoleSessions();
-    private final NodeAdmin desk;
+    private final NodeAdmin backend;
     private @Nullable AdminServer admin;
     private @Nullable MirrorServer mirror;
     /** As {@link #ended}. */
@@ -53,7 +53,7 @@ public final class StandaloneNode implements AutoCloseable {
         this.adminSettings = admin;
         this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
         this.token = files.newToken();
-        this.desk = new NodeAdmin(node, group, new Reloading(node, group, process, settings)::reload);
+        this.backend = new NodeAdmin(node, group, new ConfigReloader(node, group, process, settings)::reload);
         this.ended = node.ended();
     }
 
@@ -114,7 +114,7 @@ public final class StandaloneNode implements AutoCloseable {
         boolean first = admin == null;
         AdminSettings at = first ? adminSettings : adminSettings.withPort(boundAdminPort());
         try {
-            AdminServer server = AdminServer.start(system, at, token, consoles, desk)
+            AdminServer server = AdminServer.start(system, at, token, consoles, backend)
                     .toCompletableFuture()
                     .get(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
             files.address(server.address());

@@ -118,7 +118,7 @@ final class ClusterCheck {
         if (port == 0 || seeds.isEmpty()) {
             return strangers;
         }
-        try (ClusterNames names = new ClusterNames(asked)) {
+        try (ClusterNameProbe names = new ClusterNameProbe(asked)) {
             for (String seed : seeds) {
                 String place = hostOf(seed) + ":" + port;
                 Optional<Outcome> noWay = SeedCheck.connect(place);

@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.json.JournalEntry;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ class JournalTextTest {
     @Test
     void anotherParentHasItsReasonAndFigures() {
         JournalEntry entry = new JournalEntry(
-                AT, "PARENT_CHANGED", "node-2", "node-4", "PARENT_LOST", "link reset", 0.42, 0.9, 312.2);
+                AT, "PARENT_CHANGED", "node-2", "node-4", "PARENT_LOST", "link reset", 0.42, 0.9, 312.2, null);
 
         assertThat(text.line(entry))
                 .isEqualTo(
@@ -59,13 +59,13 @@ class JournalTextTest {
             @Nullable String cause,
             String detail,
             String words) {
-        assertThat(text.line(new JournalEntry(AT, kind, from, to, cause, detail, null, null, null)))
+        assertThat(text.line(new JournalEntry(AT, kind, from, to, cause, detail, null, null, null, null)))
                 .isEqualTo("12:00:01.123 " + words);
     }
 
     @Test
     void noTimeWithoutAParentIsNotTold() {
-        JournalEntry entry = new JournalEntry(AT, "PARENT_CHANGED", "a", "b", "CLOSER", "", 41.4, 60.0, 0.0);
+        JournalEntry entry = new JournalEntry(AT, "PARENT_CHANGED", "a", "b", "CLOSER", "", 41.4, 60.0, 0.0, null);
 
         assertThat(text.line(entry))
                 .endsWith("parent a -> b (nearer to the root), round trip 41 ms, 60 ms from the root");
@@ -73,15 +73,15 @@ class JournalTextTest {
 
     @Test
     void anotherDayHasItsDate() {
-        JournalEntry entry =
-                new JournalEntry("2024-04-30T23:59:59.999Z", "ROOT_CHANGED", null, "a", null, "", null, null, null);
+        JournalEntry entry = new JournalEntry(
+                "2024-04-30T23:59:59.999Z", "ROOT_CHANGED", null, "a", null, "", null, null, null, null);
 
         assertThat(text.line(entry)).isEqualTo("2024-04-30 23:59:59.999 root a");
     }
 
     @Test
     void aTimeThatIsNoneIsShownAsItIs() {
-        assertThat(text.line(new JournalEntry("soon", "ROOT_CHANGED", null, "a", null, "", null, null, null)))
+        assertThat(text.line(new JournalEntry("soon", "ROOT_CHANGED", null, "a", null, "", null, null, null, null)))
                 .isEqualTo("soon root a");
     }
 }

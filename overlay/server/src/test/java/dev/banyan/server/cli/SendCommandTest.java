@@ -3,10 +3,10 @@ package dev.banyan.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.banyan.server.admin.HookLine;
-import dev.banyan.server.admin.SendReport;
-import dev.banyan.server.admin.SendReport.Missing;
-import dev.banyan.server.admin.SendReport.Unfinished;
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.SendReport.Missing;
+import dev.banyan.server.admin.json.SendReport.Unfinished;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -236,7 +236,8 @@ class SendCommandTest extends AdminCommandTest {
                 missing,
                 List.of(),
                 null,
-                rehearsal);
+                rehearsal,
+                null);
     }
 
     @Test
@@ -371,6 +372,7 @@ class SendCommandTest extends AdminCommandTest {
                 missing,
                 List.of(),
                 hooks,
+                null,
                 null);
     }
 

@@ -2,8 +2,8 @@ package dev.banyan.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.server.admin.SendReport;
-import dev.banyan.server.admin.SendReport.Unfinished;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.SendReport.Unfinished;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -93,6 +93,7 @@ class SendWatchTest {
                 unfinished,
                 List.of(),
                 List.of(),
+                null,
                 null,
                 null);
     }

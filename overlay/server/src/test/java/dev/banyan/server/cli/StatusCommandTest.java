@@ -23,8 +23,8 @@ class StatusCommandTest extends AdminCommandTest {
             "",
             List.of("127.0.0.1:7351"),
             List.of(
-                    new Member("node-1", "127.0.0.1:7351", "Up", true),
-                    new Member("node-20", "127.0.0.1:7352", "Leaving", false)));
+                    new Member("node-1", "127.0.0.1:7351", "Up", true, null),
+                    new Member("node-20", "127.0.0.1:7352", "Leaving", false, null)));
 
     private static final Place CHILD = new Place("node-20", "node-9", true, 0.42, 41.6, 0.123, 4, List.of("a", "b"), 5);
     private static final Traffic TRAFFIC = new Traffic(
@@ -34,7 +34,10 @@ class StatusCommandTest extends AdminCommandTest {
             400_000_000,
             1_000_000_000,
             20_000_000,
-            new TreeMap<>(Map.of("PEER_GONE", 2L, "OTHER_GROUP", 1L)));
+            new TreeMap<>(Map.of("PEER_GONE", 2L, "OTHER_GROUP", 1L)),
+            0,
+            0,
+            0);
 
     private List<NodeStatus.Slow> slow = List.of();
 
@@ -70,7 +73,7 @@ class StatusCommandTest extends AdminCommandTest {
         answer(
                 new Membership("JOINING", "no seed answers", List.of("10.0.0.7:7350", "10.0.0.8:7350"), List.of()),
                 new Place(null, null, false, 0, 0, null, 4, List.of(), 0),
-                new Traffic(0, 0, 0, 0, 0, 0, new TreeMap<>()));
+                new Traffic(0, 0, 0, 0, 0, 0, new TreeMap<>(), 0, 0, 0));
 
         assertThat(run("status")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
@@ -164,7 +167,12 @@ class StatusCommandTest extends AdminCommandTest {
                 TOPICS,
                 slow,
                 1,
-                2);
+                2,
+                null,
+                null,
+                null,
+                null,
+                null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);
         return json;

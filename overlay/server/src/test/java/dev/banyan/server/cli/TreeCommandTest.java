@@ -3,9 +3,9 @@ package dev.banyan.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.banyan.server.admin.TreeReport;
-import dev.banyan.server.admin.TreeReport.Link;
-import dev.banyan.server.admin.TreeReport.Node;
+import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.admin.json.TreeReport.Link;
+import dev.banyan.server.admin.json.TreeReport.Node;
 import dev.banyan.server.cli.Console.Features;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,7 +20,7 @@ class TreeCommandTest extends AdminCommandTest {
 
     @Test
     void drawsTheTreeWithRoundTripsBytesAndChildren() {
-        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, THIRD, FOURTH), List.of()));
+        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, THIRD, FOURTH), List.of(), List.of()));
 
         assertThat(run("tree")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
@@ -34,7 +34,7 @@ class TreeCommandTest extends AdminCommandTest {
     @Test
     void usesAsciiWhereNothingElseCanBeShown() {
         TestConsole ascii = new TestConsole(new Features(false, false, 80, false, StandardCharsets.US_ASCII));
-        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, THIRD, FOURTH), List.of()));
+        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, THIRD, FOURTH), List.of(), List.of()));
 
         assertThat(ascii.run("tree", "--node", admin.config())).isEqualTo(ExitCode.OK);
         assertThat(ascii.out())
@@ -45,7 +45,7 @@ class TreeCommandTest extends AdminCommandTest {
     @Test
     void aNarrowTerminalLeavesOutFiguresAndShortensNames() {
         Node deep = node("a-node-with-quite-a-long-name-of-rack-17", "node-2", 2, false, up("node-2"));
-        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, deep), List.of()));
+        answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND, deep), List.of(), List.of()));
         TestConsole narrow = new TestConsole(new Features(true, true, 40, false, StandardCharsets.UTF_8));
 
         assertThat(narrow.run("tree", "--node", admin.config())).isEqualTo(ExitCode.OK);
@@ -60,7 +60,7 @@ class TreeCommandTest extends AdminCommandTest {
     void namesThoseUnderNoRootAndThoseThatAreSilent() {
         Node lost = node("node-7", "node-8", -1, false, up("node-8"));
         Node circle = node("node-8", "node-7", -1, false, up("node-7"));
-        answer(new TreeReport("main", "node-1", List.of(ROOT, lost, circle), List.of("node-5", "node-6")));
+        answer(new TreeReport("main", "node-1", List.of(ROOT, lost, circle), List.of("node-5", "node-6"), List.of()));
 
         assertThat(run("tree")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
@@ -69,7 +69,8 @@ class TreeCommandTest extends AdminCommandTest {
 
     @Test
     void drawsTwoTreesWhileThereAreTwoRoots() {
-        answer(new TreeReport("main", "node-1", List.of(ROOT, node("node-9", null, 0, true), SECOND), List.of()));
+        answer(new TreeReport(
+                "main", "node-1", List.of(ROOT, node("node-9", null, 0, true), SECOND), List.of(), List.of()));
 
         assertThat(run("tree")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
@@ -81,7 +82,7 @@ class TreeCommandTest extends AdminCommandTest {
 
     @Test
     void saysThatThereIsNoTree() {
-        answer(new TreeReport("main", null, List.of(), List.of()));
+        answer(new TreeReport("main", null, List.of(), List.of(), List.of()));
 
         assertThat(run("tree")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("no tree yet in group main\n");
@@ -89,7 +90,7 @@ class TreeCommandTest extends AdminCommandTest {
 
     @Test
     void jsonIsTheReport() {
-        String report = answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND), List.of("node-5")));
+        String report = answer(new TreeReport("main", "node-1", List.of(ROOT, SECOND), List.of("node-5"), List.of()));
 
         assertThat(run("tree", "--json")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo(report + "\n");

@@ -3,7 +3,7 @@ package dev.banyan.server.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.ClusterView;
-import dev.banyan.server.admin.TreeReport;
+import dev.banyan.server.admin.json.TreeReport;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.group.CoreFault;
 import dev.banyan.overlay.group.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
-import dev.banyan.server.admin.JournalEntry;
+import dev.banyan.server.admin.json.JournalEntry;
 import org.junit.jupiter.api.Test;
 
 class NodeAdminTest {

@@ -45,7 +45,7 @@ public final class ConsoleSessions {
 
     private record Grant(Scope scope, long endsNanos) {}
 
-    /** A request of a session shows its cookie and the key of {@link OwnPage}. One of them alone opens nothing. */
+    /** A request of a session shows its cookie and the key of {@link SessionKey}. One of them alone opens nothing. */
     public record Proof(String cookie, String key) {
         private String secret() {
             return cookie + " " + key;

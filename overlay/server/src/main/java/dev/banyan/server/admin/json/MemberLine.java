@@ -1,0 +1,47 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.RoundTrip;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of the node's group.
+ *
+ * @param address of its control channel
+ * @param runsSeconds since its node was started, if the clocks of both machines are right
+ * @param labels of its configuration, by name
+ * @param rttMillis round trip between the node and this member; null if it is not known, and of the node itself
+ * @param rttEstimated whether that is predicted from coordinates, not measured
+ * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an older node
+ */
+public record MemberLine(
+        String name,
+        String address,
+        long runsSeconds,
+        SortedMap<String, String> labels,
+        @Nullable Double rttMillis,
+        boolean rttEstimated,
+        @Nullable Boolean labelsKnown) {
+    private static final double MILLI_NANOS = 1e6;
+
+    public MemberLine {
+        labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+    }
+
+    public static MemberLine of(MemberInfo member, Instant now, @Nullable RoundTrip roundTrip, boolean labelsKnown) {
+        long seconds = Math.max(0, Duration.between(member.since(), now).toSeconds());
+        return new MemberLine(
+                member.name(),
+                member.address(),
+                seconds,
+                member.labels(),
+                roundTrip == null ? null : roundTrip.time().toNanos() / MILLI_NANOS,
+                roundTrip != null && roundTrip.estimated(),
+                labelsKnown);
+    }
+}

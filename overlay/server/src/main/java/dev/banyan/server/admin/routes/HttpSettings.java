@@ -1,0 +1,73 @@
+package dev.banyan.server.admin.routes;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import dev.banyan.overlay.admission.PendingConnections;
+import dev.banyan.server.admin.AdminSettings;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+
+/** What the admin interface wants of Pekko HTTP, whatever the configuration says of other servers in the process. */
+final class HttpSettings {
+    /** Authenticated connections that fit beside a flood of unauthenticated ones: all streams, and ordinary requests. */
+    private static final int CONNECTIONS_MAX = AdminSettings.STREAM_LIMIT_MAX + 16;
+
+    private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
+    /** How long a connection may be silent beyond the time that a request takes: idle ones keep others waiting. */
+    private static final Duration IDLE_TIME = Duration.ofSeconds(2);
+
+    private HttpSettings() {}
+
+    /** @param config of the ActorSystem */
+    static ServerSettings of(AdminSettings settings, Config config) {
+        Config ours = ConfigFactory.parseMap(Map.of(
+                        "server-header",
+                        "",
+                        "enable-http2",
+                        "off",
+                        "max-connections",
+                        CONNECTIONS_MAX + PendingConnections.LIMIT,
+                        "bind-timeout",
+                        text(BIND_TIMEOUT),
+                        "request-timeout",
+                        text(settings.requestTimeout()),
+                        "idle-timeout",
+                        text(idleTimeout(settings)),
+                        "websocket.periodic-keep-alive-max-idle",
+                        text(keepAlive(settings)),
+                        "parsing.max-content-length",
+                        settings.requestLimitBytes(),
+                        "parsing.error-handler",
+                        ParsingErrors.class.getName(),
+                        // A header that Pekko cannot read may hold the token.
+                        "parsing.illegal-header-warnings",
+                        "off"))
+                .atPath("pekko.http.server")
+                // Browsers send the cookies of all ports of a host, and one that is odd would hide the others.
+                .withValue("pekko.http.server.parsing.cookie-parsing-mode", ConfigValueFactory.fromAnyRef("raw"));
+        return ServerSettings.create(ours.withFallback(config))
+                // Monitors ask by HEAD as well.
+                .withTransparentHeadRequests(true)
+                .withRemoteAddressAttribute(true)
+                .withTerminationDeadlineExceededResponse(Responses.error(
+                        StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; ask it again when it runs"));
+    }
+
+    /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */
+    static Duration idleTimeout(AdminSettings settings) {
+        return settings.requestTimeout().plus(IDLE_TIME);
+    }
+
+    /** How often something is said on a connection that lasts, so that it does not count as idle. */
+    static Duration keepAlive(AdminSettings settings) {
+        return settings.requestTimeout().dividedBy(2);
+    }
+
+    /** Pekko reads durations as Scala does, not as the configuration library. */
+    private static String text(Duration duration) {
+        return duration.toMillis() + " ms";
+    }
+}

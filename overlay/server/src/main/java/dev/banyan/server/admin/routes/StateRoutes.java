@@ -1,0 +1,87 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.StateTable;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.ValueLine;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** The values that members of a node's group share, over HTTP. */
+final class StateRoutes extends AllDirectives {
+    private final AdminBackend backend;
+    private final OpenStreams streams;
+    private final Duration keepAlive;
+
+    StateRoutes(AdminSettings settings, AdminBackend backend, OpenStreams streams) {
+        this.backend = backend;
+        this.streams = streams;
+        this.keepAlive = HttpSettings.keepAlive(settings);
+    }
+
+    Route members() {
+        // Who has left the group still says whom it knows.
+        CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
+                backend.roundTrips().exceptionally(failure -> new TreeMap<>());
+        return onSuccess(roundTrips, found -> {
+            Instant now = Instant.now();
+            Set<String> labelled = backend.membersWithKnownLabels();
+            List<MemberLine> members = backend.groupMembers().stream()
+                    .map(member ->
+                            MemberLine.of(member, now, found.get(member.name()), labelled.contains(member.name())))
+                    .toList();
+            return complete(Responses.json(StatusCodes.OK, Map.of("members", members)));
+        });
+    }
+
+    Route tables() {
+        return complete(Responses.json(StatusCodes.OK, Map.of("tables", backend.tables())));
+    }
+
+    Route values(String table) {
+        List<ValueLine> values =
+                backend.state(table).all().stream().map(ValueLine::of).toList();
+        return complete(Responses.json(StatusCodes.OK, Map.of("values", values)));
+    }
+
+    Route put(String table, byte[] body) {
+        byte[] value = RequestBody.value(body).getBytes(StandardCharsets.UTF_8);
+        return written(backend.state(table).put(value));
+    }
+
+    Route remove(String table, byte[] body) {
+        RequestBody.empty(body);
+        return written(backend.state(table).remove());
+    }
+
+    private Route written(CompletionStage<Done> written) {
+        return onSuccess(written, done -> complete(Responses.json(StatusCodes.OK, Map.of())));
+    }
+
+    /** What is there, and then each change, with an answer that does not end. */
+    Route changes(String table) {
+        StateTable<byte[]> open = backend.state(table);
+        return streams.ifRoom(() -> {
+            Source<ValueLine, NotUsed> lines = open.changes()
+                    .watchTermination(streams::counted)
+                    .map(ValueLine::of)
+                    .recover(OpenStreams.failed(ValueLine::error));
+            return complete(Responses.lines(lines, keepAlive));
+        });
+    }
+}

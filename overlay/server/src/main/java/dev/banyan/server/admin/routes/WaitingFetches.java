@@ -1,0 +1,38 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.FetchedContent;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Fetches that wait for their first byte. The server closes the idle connection meanwhile, and the client repeats its request. Joining the
+ * first one keeps a slow origin from starting over each time. Any thread.
+ */
+final class WaitingFetches {
+    /** Further requests work, but cannot be joined. */
+    private static final int COUNT_MAX = 1024;
+
+    private record Key(String id, RequestBody.FetchOrder order) {}
+
+    private final Map<Key, CompletionStage<FetchedContent>> waiting = new ConcurrentHashMap<>();
+
+    /**
+     * Answers a request from the fetch that has its ID and order, or else from a new one.
+     *
+     * @param answer completes when the first bytes are there
+     */
+    <T> CompletionStage<T> join(
+            String id,
+            RequestBody.FetchOrder order,
+            Supplier<CompletionStage<FetchedContent>> fetch,
+            Function<FetchedContent, CompletionStage<T>> answer) {
+        Key key = new Key(id, order);
+        CompletionStage<FetchedContent> content = id.isEmpty() || waiting.size() >= COUNT_MAX
+                ? fetch.get()
+                : waiting.computeIfAbsent(key, absent -> fetch.get());
+        return content.thenCompose(answer).whenComplete((answered, failure) -> waiting.remove(key, content));
+    }
+}

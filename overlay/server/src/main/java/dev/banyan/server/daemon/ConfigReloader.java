@@ -1,0 +1,149 @@
+package dev.banyan.server.daemon;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.node.PekkoConfig;
+import dev.banyan.overlay.node.StatusReporter;
+import dev.banyan.overlay.security.CertificateWatch;
+import dev.banyan.server.admin.json.ReloadReport;
+import dev.banyan.server.admin.json.ReloadReport.Change;
+import dev.banyan.tree.config.Section;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes over what has changed in the configuration of a node that runs, as far as that needs no restart. Any thread. */
+final class ConfigReloader {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
+    private static final String UP = "link.up-limit";
+    private static final String DOWN = "link.down-limit";
+    private static final String SOURCE = "bulk.source-limit";
+    private static final String LOG_LEVEL = "log-level";
+    private static final String LABELS = "labels.";
+    private static final Set<String> CERTIFICATES =
+            Set.of("security.certificate", "security.key", "security.trusted", "security.tls-library");
+
+    private final OverlayNode node;
+    private final GroupMember group;
+    private final NodeProcess process;
+    /** By what the node goes, by key below {@code banyan}. */
+    private final SortedMap<String, ConfigValue> present;
+
+    /** @param settings those that the node was started with */
+    ConfigReloader(OverlayNode node, GroupMember group, NodeProcess process, OverlaySettings settings) {
+        this.node = node;
+        this.group = group;
+        this.process = process;
+        this.present = values(settings);
+    }
+
+    private static SortedMap<String, ConfigValue> values(OverlaySettings settings) {
+        SortedMap<String, ConfigValue> values = new TreeMap<>();
+        settings.config().getConfig("banyan").entrySet().forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+        return values;
+    }
+
+    /**
+     * Reads the configuration and what it names again. Blocks.
+     *
+     * @throws OverlayException if a start with it would fail; then nothing has changed
+     */
+    synchronized ReloadReport reload() {
+        OverlaySettings asked;
+        NodeSettings read;
+        Optional<CertificateWatch> certificates;
+        try {
+            asked = process.settings();
+            ServerSettings.validate(asked);
+            Config config = asked.config();
+            read = NodeSettings.from(Section.at(PekkoConfig.light(config), "banyan"));
+            certificates = read.security().credentials().isPresent() ? node.certificates() : Optional.empty();
+            // The last that can fail.
+            certificates.ifPresent(
+                    watch -> watch.use(Section.at(config, "banyan").section("security")));
+        } catch (ConfigException e) {
+            throw new OverlayException("nothing has changed, as the configuration has a mistake: " + e.getMessage(), e);
+        }
+        SortedMap<String, ConfigValue> next = values(asked);
+        Set<String> live = new TreeSet<>();
+        Set<String> late = new TreeSet<>();
+        Stream.concat(present.keySet().stream(), next.keySet().stream())
+                .filter(key -> !Objects.equals(present.get(key), next.get(key)))
+                .forEach(key -> (isLive(key, certificates.isPresent()) ? live : late).add(key));
+        ReloadReport report = new ReloadReport(
+                changes(live, next),
+                changes(late, next),
+                certificates.map(StatusReporter::certificate).orElse(null));
+        present.keySet().removeAll(live);
+        next.forEach((key, value) -> {
+            if (live.contains(key)) {
+                present.put(key, value);
+            }
+        });
+        apply(live, read);
+        LOG.info(
+                "node {} has read its configuration again: {} settings hold from now on, {} need a restart",
+                node.name(),
+                live.size(),
+                late.size());
+        return report;
+    }
+
+    private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> next) {
+        return keys.stream()
+                .map(key -> new Change("banyan." + key, text(present.get(key)), text(next.get(key))))
+                .toList();
+    }
+
+    private static boolean isLive(String key, boolean encrypted) {
+        return key.equals(UP)
+                || key.equals(DOWN)
+                || key.equals(SOURCE)
+                || key.equals(LOG_LEVEL)
+                || key.startsWith(LABELS)
+                || encrypted && CERTIFICATES.contains(key);
+    }
+
+    /** Limits that the file does not change stay as 'banyan limits' has set them. */
+    private void apply(Set<String> changed, NodeSettings settings) {
+        if (changed.contains(UP) || changed.contains(DOWN) || changed.contains(SOURCE)) {
+            node.changeLimits(before -> new NodeLimits(
+                    changed.contains(UP) ? settings.link().upLimitBitsPerSecond() : before.upBitsPerSecond(),
+                    changed.contains(DOWN) ? settings.link().downLimitBitsPerSecond() : before.downBitsPerSecond(),
+                    changed.contains(SOURCE)
+                            ? settings.bulk().sourceLimitBitsPerSecond()
+                            : before.sourceBitsPerSecond()));
+        }
+        if (changed.stream().anyMatch(key -> key.startsWith(LABELS))) {
+            group.relabel(settings.group().labels());
+        }
+        if (changed.contains(LOG_LEVEL)) {
+            process.logLevel(settings.logLevel());
+        }
+    }
+
+    private static @Nullable String text(@Nullable ConfigValue value) {
+        return value == null
+                ? null
+                : value.valueType() == ConfigValueType.STRING
+                        ? String.valueOf(value.unwrapped())
+                        : value.render(ConfigRenderOptions.concise());
+    }
+}

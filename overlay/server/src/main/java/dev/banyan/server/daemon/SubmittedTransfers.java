@@ -1,0 +1,259 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.MemberResult;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.SendReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files that were sent over a node's admin interface: logs their begin and end, and takes orders about them. Any thread. */
+final class SubmittedTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger(SubmittedTransfers.class);
+    private static final int UNFINISHED_MAX = 20;
+    /** How fast less has left says nothing. */
+    private static final long TELLING_BYTES = 1 << 20;
+
+    private static final int BYTE_BITS = 8;
+
+    private final String nodeName;
+    private final GroupMember group;
+    private final int most;
+    /** Oldest first; those that are over go when there are too many. */
+    private final Map<String, Sent> sent = new LinkedHashMap<>();
+
+    /** Bytes per second at which the last file left; 0 before there was one. */
+    private volatile double lastRate;
+
+    private record Sent(Transfer transfer, String fileName, SendOptions options) {}
+
+    /** @param most transfers that are remembered; more only as long as they go on */
+    SubmittedTransfers(String nodeName, GroupMember group, int most) {
+        this.nodeName = nodeName;
+        this.group = group;
+        this.most = most;
+    }
+
+    /** A transfer has begun. @param what is sent, for the log */
+    SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
+        Sent entry = new Sent(transfer, fileName, options);
+        LOG.info("{} {} as {}", options.rehearsal() ? "asking who lacks" : "sending", what, transfer.id());
+        transfer.completion().whenComplete((result, failure) -> {
+            if (result != null) {
+                logEnd(entry, result);
+            } else {
+                LOG.warn("{}: {}", transfer.id(), String.valueOf(failure.getMessage()));
+            }
+        });
+        synchronized (sent) {
+            sent.put(transfer.id(), entry);
+            Iterator<Sent> oldest = sent.values().iterator();
+            while (sent.size() > most && oldest.hasNext()) {
+                if (oldest.next().transfer().completion().toCompletableFuture().isDone()) {
+                    oldest.remove();
+                }
+            }
+        }
+        return report(entry);
+    }
+
+    private void logEnd(Sent entry, TransferResult result) {
+        if (entry.options().rehearsal()) {
+            return;
+        }
+        long sentBytes = Math.min(result.fileBytes(), result.bytesSent());
+        if (sentBytes >= TELLING_BYTES) {
+            lastRate = sentBytes / (result.elapsed().toNanos() / 1e9);
+        }
+        String early = group.transfer(TransferId.parse(result.id()))
+                .filter(status -> status.outcome().equals(Optional.of(TransferStatus.Outcome.CANCELLED)))
+                .map(status -> " ended early, " + status.detail())
+                .orElse("");
+        LOG.info(
+                "{} ({}){}: {} of {} members have it{}",
+                entry.fileName(),
+                result.id(),
+                early,
+                result.verified(),
+                result.members().size(),
+                result.hookFailures().isEmpty()
+                        ? ""
+                        : ", and the hook has not worked at "
+                                + result.hookFailures().size());
+    }
+
+    /** How that transfer stands; empty if it was not sent here. */
+    Optional<SendReport> report(String id) {
+        return begun(id, transfer -> {});
+    }
+
+    /**
+     * Changes its limit.
+     *
+     * @throws OverlayException if it has ended; the same for {@link #cancel}
+     */
+    Optional<SendReport> limit(String id, long bitsPerSecond) {
+        requireNotEnded(id);
+        return begun(id, transfer -> transfer.limit(bitsPerSecond));
+    }
+
+    /** Ends it early at all members. */
+    Optional<SendReport> cancel(String id) {
+        requireNotEnded(id);
+        String reason = "cancelled by an operator at " + nodeName;
+        Optional<SendReport> known = begun(id, transfer -> {
+            LOG.info("an operator cancels {}", id);
+            transfer.cancel(reason);
+        });
+        return known.isPresent() ? known : cancelFetch(TransferId.parse(id), reason);
+    }
+
+    /** What this node fetches for its clients was not sent here, and is listed all the same. */
+    private Optional<SendReport> cancelFetch(TransferId id, String reason) {
+        Optional<TransferStatus> fetch = group.transfer(id)
+                .filter(status -> status.source().equals(nodeName) && status.state() == TransferStatus.State.RECEIVING);
+        fetch.ifPresent(status -> {
+            LOG.info("an operator cancels the fetch {} of {}", id, status.fileName());
+            group.cancelFetch(id, reason);
+        });
+        return fetch.map(status -> new SendReport(
+                status.id(),
+                status.fileName(),
+                status.fileBytes(),
+                0,
+                0,
+                0,
+                status.verifiedBytes(),
+                status.bytesSent(),
+                0,
+                true,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null));
+    }
+
+    private void requireNotEnded(String id) {
+        for (TransferStatus transfer : group.transfers()) {
+            if (transfer.id().equals(id) && transfer.state() == TransferStatus.State.ENDED) {
+                throw new OverlayException("the transfer " + id + " of " + transfer.fileName() + " has ended"
+                        + (transfer.detail().isEmpty() ? "" : ": " + transfer.detail()) + "; send the file again");
+            }
+        }
+    }
+
+    private Optional<SendReport> begun(String id, Consumer<Transfer> order) {
+        Optional<Sent> entry;
+        synchronized (sent) {
+            entry = Optional.ofNullable(sent.get(id));
+        }
+        entry.ifPresent(found -> order.accept(found.transfer()));
+        return entry.map(this::report);
+    }
+
+    private SendReport report(Sent entry) {
+        Transfer transfer = entry.transfer();
+        TransferProgress p = transfer.progressNow();
+        CompletableFuture<TransferResult> completion = transfer.completion().toCompletableFuture();
+        String error = null;
+        List<SendReport.Missing> missing = List.of();
+        List<SendReport.HookFailure> failures = List.of();
+        SendReport.Rehearsal rehearsal = null;
+        boolean done = completion.isDone();
+        if (done) {
+            try {
+                missing = missing(completion.join());
+                failures = failures(completion.join());
+                rehearsal = entry.options().rehearsal() ? rehearsal(completion.join(), entry.options()) : null;
+            } catch (CompletionException e) {
+                error = String.valueOf(
+                        e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+            }
+        }
+        return new SendReport(
+                transfer.id(),
+                entry.fileName(),
+                p.fileBytes(),
+                p.members(),
+                p.verified(),
+                p.failed(),
+                p.verifiedBytes(),
+                p.bytesSent(),
+                transfer.elapsed().toNanos() / 1e9,
+                done,
+                error,
+                done
+                        ? List.of()
+                        : transfer.unfinished(UNFINISHED_MAX).stream()
+                                .map(m -> new SendReport.Unfinished(m.member(), m.verifiedBytes()))
+                                .toList(),
+                missing,
+                transfer.notes(),
+                p.hooks().members() == 0
+                        ? null
+                        : new SendReport.Hooks(
+                                p.hooks().running(),
+                                p.hooks().worked(),
+                                p.hooks().failed(),
+                                failures),
+                rehearsal,
+                transfer.rollbackVersion().orElse(null));
+    }
+
+    private SendReport.Rehearsal rehearsal(TransferResult result, SendOptions options) {
+        List<SendReport.Lack> lacking = new ArrayList<>();
+        List<String> older = new ArrayList<>();
+        for (MemberResult member : result.members()) {
+            if (member.lackingBytes().isPresent()) {
+                lacking.add(new SendReport.Lack(
+                        member.member(), member.lackingBytes().getAsLong()));
+            } else if (member.outcome() == MemberResult.Outcome.VERIFIED) {
+                older.add(member.member());
+            }
+        }
+        long most = lacking.stream().mapToLong(SendReport.Lack::bytes).max().orElse(0);
+        return new SendReport.Rehearsal(seconds(most, options.limitBitsPerSecond()), lacking, older);
+    }
+
+    /** All get it at about the same time, whoever they are. */
+    private @Nullable Double seconds(long bytes, long limitBitsPerSecond) {
+        double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BYTE_BITS;
+        double rate = Math.min(limit, lastRate == 0 ? Double.MAX_VALUE : lastRate);
+        return bytes == 0 ? Double.valueOf(0) : rate == Double.MAX_VALUE ? null : Double.valueOf(bytes / rate);
+    }
+
+    private static List<SendReport.HookFailure> failures(TransferResult result) {
+        return result.hookFailures().stream()
+                .map(m -> new SendReport.HookFailure(
+                        m.member(), HookLine.of(m.hook().orElseThrow())))
+                .toList();
+    }
+
+    private static List<SendReport.Missing> missing(TransferResult result) {
+        return result.missing().stream()
+                .sorted(Comparator.comparing(MemberResult::member))
+                .map(m -> new SendReport.Missing(m.member(), m.outcome().name(), m.detail()))
+                .toList();
+    }
+}

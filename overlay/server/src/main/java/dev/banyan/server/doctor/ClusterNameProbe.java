@@ -1,0 +1,85 @@
+package dev.banyan.server.doctor;
+
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.link.EmulatedNetwork;
+import dev.banyan.overlay.link.Frame;
+import dev.banyan.overlay.link.Identity;
+import dev.banyan.overlay.link.Link;
+import dev.banyan.overlay.link.LinkEnd;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.LinkListener;
+import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.NodeId;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Asks nodes whether they are of another cluster: links say so, while the control channel does not answer other clusters at all. */
+final class ClusterNameProbe implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final NodeSettings settings;
+    private final LinkService links;
+
+    /** @throws dev.banyan.overlay.link.LinkServiceException if this machine has no port for it */
+    ClusterNameProbe(OverlaySettings asked) {
+        Section banyan = Section.at(asked.with("banyan.link.port", 0).config(), "banyan");
+        this.settings = NodeSettings.from(banyan);
+        this.links = LinkService.start(new LinkService.Wiring(
+                settings.link(),
+                new Identity(settings.cluster(), new NodeId(settings.name(), 0, "127.0.0.1:1")),
+                NodeTls.of(banyan.section("security"), settings.name()),
+                offered -> offered.refuse(LinkReason.STOPPING, "this is no node", List.of()),
+                EmulatedNetwork.NONE,
+                System::nanoTime));
+    }
+
+    /**
+     * What the node says that takes links there, if it is of another cluster.
+     *
+     * @param node its control address
+     */
+    Optional<String> otherThan(InetSocketAddress link, String node) {
+        CompletableFuture<LinkEnd> end = new CompletableFuture<>();
+        links.dial(
+                link,
+                new NodeId(settings.name() + "-seed", 0, node),
+                settings.mainGroup(),
+                new LinkKind.Repair(),
+                new Ended(end));
+        LinkEnd late = LinkEnd.of(LinkReason.SILENT, "", false);
+        LinkEnd how = end.completeOnTimeout(late, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        return how.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(how.cause()) : Optional.empty();
+    }
+
+    /** Waits for the end of a link that is not meant to last. */
+    private record Ended(CompletableFuture<LinkEnd> end) implements LinkListener {
+        @Override
+        public void opened(Link link) {
+            link.close("it was only to see who is there");
+        }
+
+        @Override
+        public void received(Link link, Frame frame) {
+            frame.release();
+        }
+
+        @Override
+        public void closed(LinkEnd how) {
+            end.complete(how);
+        }
+    }
+
+    @Override
+    public void close() {
+        links.abort();
+    }
+}

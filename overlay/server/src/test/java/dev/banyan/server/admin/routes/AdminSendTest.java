@@ -1,0 +1,135 @@
+package dev.banyan.server.admin.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.server.admin.AdminSettings;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Content that is handed over through the admin interface. */
+class AdminSendTest {
+    private static final String END = "{\"end\":true}";
+
+    private static AdminNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new AdminNode();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.close();
+    }
+
+    @BeforeEach
+    void forget() {
+        node.backend.calls.clear();
+        node.backend.send = () -> FakeBackend.SENT;
+    }
+
+    private static WebSocket socket(String path, RecordingListener ear) {
+        return node.socket(path, node.token.digits(), ear);
+    }
+
+    private static ByteBuffer utf8(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void theMessagesOfAWebSocketAreTheContentOfAFile() {
+        RecordingListener ear = new RecordingListener();
+        WebSocket socket = socket("/v1/send?name=my%20%C3%A4.txt&limit=40mbit", ear);
+        socket.sendBinary(utf8("one "), true).join();
+        socket.sendBinary(utf8("t"), false).join();
+        socket.sendBinary(utf8("wo"), true).join();
+        assertThat(ear.heard).isEmpty();
+        socket.sendText(END, true).join();
+
+        assertThat(ear.all())
+                .singleElement()
+                .satisfies(
+                        said -> assertThat(AdminNode.json(said).at("/sent/id").textValue())
+                                .isEqualTo(FakeBackend.ID));
+        assertThat(node.backend.calls).containsExactly("send one two as my \u00e4.txt at 40000000");
+    }
+
+    @Test
+    void contentMayBeForSomeMembersAlone() {
+        RecordingListener ear = new RecordingListener();
+        WebSocket socket = socket("/v1/send?name=x&to=node-2,node-3", ear);
+        socket.sendBinary(utf8("x"), true).join();
+        socket.sendText(END, true).join();
+        ear.all();
+        assertThat(node.backend.calls).containsExactly("send x as x at 0 to [node-2, node-3]");
+    }
+
+    @Test
+    void nothingIsSentOfContentThatBreaksOff() {
+        WebSocket closed = socket("/v1/send?name=closed", new RecordingListener());
+        closed.sendBinary(utf8("half"), true).join();
+        closed.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
+        WebSocket killed = socket("/v1/send?name=killed", new RecordingListener());
+        killed.sendBinary(utf8("half"), true).join();
+        killed.abort();
+
+        await().until(() -> node.backend.calls.size() == 2);
+        assertThat(node.backend.calls).containsExactlyInAnyOrder("nothing as closed", "nothing as killed");
+    }
+
+    @Test
+    void contentMayTakeLongerToComeThanAConnectionMayBeIdle() throws Exception {
+        // A connection counts as idle after 4 s here.
+        AdminSettings settings = new AdminSettings(
+                "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), AdminNode.STREAM_LIMIT);
+        try (AdminNode impatient = new AdminNode(settings)) {
+            RecordingListener ear = new RecordingListener();
+            WebSocket socket = impatient.socket("/v1/send?name=late", impatient.token.digits(), ear);
+            CompletableFuture.runAsync(
+                            () -> socket.sendText(END, true).join(),
+                            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS))
+                    .join();
+            assertThat(ear.all()).singleElement().asString().contains("sent");
+        }
+    }
+
+    @Test
+    void whyNothingIsSentIsTold() {
+        node.backend.send = () -> {
+            throw new OverlayException("the disk is full");
+        };
+        RecordingListener refused = new RecordingListener();
+        socket("/v1/send?name=a", refused).sendText(END, true).join();
+        assertThat(refused.all()).containsExactly("{\"error\":\"the disk is full\"}");
+        RecordingListener tooLong = new RecordingListener();
+        socket("/v1/send?name=a", tooLong).sendBinary(ByteBuffer.wrap(new byte[(1 << 20) + 1]), true);
+        assertThat(tooLong.all()).singleElement().asString().contains("error", "1048576 bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/v1/send, is missing",
+        "/v1/send?name=a&limit=much, is no limit",
+        "/v1/send?name=a&for=b, unknown parameter 'for'",
+        "/v1/send?name=a&to=, empty name",
+        "/v1/send?name=a, WebSocket"
+    })
+    void whatMakesNoSenseIsRefused(String path, String words) throws Exception {
+        HttpResponse<String> answer = node.get(path);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(400);
+        assertThat(AdminNode.json(answer.body()).get("error").textValue()).contains(words);
+    }
+}

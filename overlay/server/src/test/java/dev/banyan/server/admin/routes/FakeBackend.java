@@ -1,0 +1,457 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.json.Health;
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.ReloadReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.admin.json.WhyReport;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** A node that answers what it is told to, and remembers what it was asked. */
+final class FakeBackend implements AdminBackend {
+    static final String ID = "node-1/1700000000000/3";
+    static final SendReport SENT = new SendReport(
+            ID,
+            "app.tar",
+            1000,
+            4,
+            2,
+            1,
+            2500,
+            4000,
+            1.5,
+            false,
+            null,
+            List.of(new SendReport.Unfinished("node-3", 500)),
+            List.of(new SendReport.Missing("node-4", "FAILED", "the disk is full")),
+            List.of(),
+            null,
+            null,
+            null);
+    static final TransferReport TRANSFER = new TransferReport(
+            ID,
+            "node-1",
+            "app.tar",
+            1000,
+            500,
+            100,
+            "RECEIVING",
+            400,
+            0,
+            0,
+            300,
+            0,
+            2,
+            12.5,
+            "",
+            null,
+            null,
+            false,
+            false,
+            false,
+            null);
+    static final TransferMembers MEMBERS =
+            new TransferMembers(TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)));
+    static final JournalEntry ENTRY = new JournalEntry(
+            "2024-01-01T12:00:01.123Z",
+            "PARENT_CHANGED",
+            "node-2",
+            "node-4",
+            "PARENT_LOST",
+            "link reset",
+            0.4,
+            0.9,
+            312.0,
+            null);
+    static final TreeReport TREE = new TreeReport(
+            "main",
+            "node-1",
+            List.of(new TreeReport.Node(
+                    "node-1",
+                    null,
+                    List.of("node-2"),
+                    0,
+                    0,
+                    true,
+                    0.25,
+                    4,
+                    List.of(new TreeReport.Link("node-2", "CHILD", 0.4, 10, 20)))),
+            List.of("node-5"),
+            List.of());
+    static final NodeStatus STATUS = new NodeStatus(
+            "node-1",
+            "banyan",
+            "main",
+            4711,
+            1_700_000_000_000L,
+            "127.0.0.1:7351",
+            "127.0.0.1:7361",
+            12.5,
+            new NodeStatus.Pauses(0, 0),
+            new NodeStatus.Membership(
+                    "MEMBER",
+                    "",
+                    List.of("127.0.0.1:7351"),
+                    List.of(new NodeStatus.Member("node-1", "127.0.0.1:7351", "Up", true, null))),
+            new NodeStatus.Place("node-1", null, true, 0, 0, null, 4, List.of("node-2"), 3),
+            new NodeStatus.Traffic(10, 20, 30, 0, 0, 0, new TreeMap<>(Map.of("SILENT", 2L)), 0, 4, 5),
+            new TopicStats(1, 2, 1, 1, 65_536, 1 << 27, 3, 0, 0, 0, 0, 0),
+            List.of(new NodeStatus.Slow("prices", "node-3", "DEMOTE", 3)),
+            1,
+            2,
+            new NodeStatus.TransferEnds(
+                    new TreeMap<>(Map.of("COMPLETE", 4L, "FAILED", 0L)), new TreeMap<>(Map.of("FAILED", 1L))),
+            new NodeStatus.Fetched(100, 2000, 30_000),
+            new NodeStatus.Progress(500, 3, 1.5, 900, 40, 1),
+            new NodeStatus.Resources(
+                    List.of(new NodeStatus.Disk("received", "/srv/received", 70, 100)),
+                    2,
+                    300,
+                    1000,
+                    6,
+                    0.75,
+                    new TreeMap<>(Map.of("node", 1_800_000_000L, "authority", 1_900_000_000L)),
+                    new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L))),
+            new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null));
+    static final ReloadReport RELOADED = new ReloadReport(
+            List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
+            List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
+            STATUS.certificate());
+
+    NodeLimits limits = new NodeLimits(1, 2, 3);
+
+    static final PublisherId PUBLISHER = new PublisherId("node-1", 7, 2);
+    static final int MESSAGE_BYTES_MAX = 1000;
+
+    volatile Source<Delivery<byte[]>, NotUsed> deliveries = Source.empty();
+    volatile CompletionStage<Done> ready = new CompletableFuture<>();
+    final List<String> calls = new CopyOnWriteArrayList<>();
+    volatile Supplier<CompletionStage<NodeStatus>> status = () -> CompletableFuture.completedFuture(STATUS);
+    volatile Supplier<SendReport> send = () -> SENT;
+    volatile Supplier<CompletionStage<SendReport>> preload = () -> CompletableFuture.completedFuture(SENT);
+    volatile Health health = new Health(true, List.of());
+
+    private final QuestionDesk questions = new QuestionDesk(100, new Alone());
+    private long valuesWritten;
+    /** What is written is there at once. */
+    final Tables tables = new Tables("g", 100, this::written);
+
+    private CompletionStage<Done> written(String table, Optional<Value> value) {
+        known().changed(new Entry("a", table, 1, ++valuesWritten, 1_700_000_000_123L, value), true);
+        return CompletableFuture.completedFuture(Done.getInstance());
+    }
+
+    private Tables known() {
+        return tables;
+    }
+
+    @Override
+    public CompletionStage<NodeStatus> status() {
+        calls.add("status");
+        return status.get();
+    }
+
+    @Override
+    public CompletionStage<TreeReport> tree() {
+        calls.add("tree");
+        return CompletableFuture.completedFuture(TREE);
+    }
+
+    @Override
+    public Optional<CompletionStage<WhyReport>> why(String member) {
+        calls.add("why " + member);
+        return member.equals("node-4")
+                ? Optional.of(CompletableFuture.completedFuture(new WhyReport(member, ENTRY)))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<TransferReport> transfers() {
+        calls.add("transfers");
+        return List.of(TRANSFER);
+    }
+
+    @Override
+    public Optional<TransferMembers> members(String id) {
+        calls.add("members " + id);
+        return id.equals(ID) ? Optional.of(MEMBERS) : Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+        calls.add("fetch " + uri + " " + options);
+        return CompletableFuture.failedStage(new OverlayException("nothing is fetched here"));
+    }
+
+    @Override
+    public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
+        calls.add("preload " + uri + " " + options.headers() + receivers(to) + " members " + members);
+        return preload.get();
+    }
+
+    @Override
+    public Optional<SendReport> sent(String id) {
+        calls.add("sent " + id);
+        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+    }
+
+    private static String receivers(SendOptions options) {
+        return options.receivers().isEmpty() ? "" : " to " + options.receivers();
+    }
+
+    @Override
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        calls.add("send " + file + name.map(other -> " as " + other).orElse("")
+                + (options.limitBitsPerSecond() == 0 ? "" : " at " + options.limitBitsPerSecond())
+                + receivers(options)
+                + (options.directory().equals(DirectoryOptions.defaults()) ? "" : " " + options.directory()));
+        return send.get();
+    }
+
+    @Override
+    public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
+        return Flow.<ByteString>create()
+                .fold(ByteString.emptyByteString(), ByteString::concat)
+                .mapError(Throwable.class, failure -> {
+                    calls.add("nothing as " + fileName);
+                    return failure;
+                })
+                .map(content -> {
+                    calls.add("send " + content.utf8String() + " as " + fileName + " at " + options.limitBitsPerSecond()
+                            + receivers(options));
+                    return send.get();
+                });
+    }
+
+    @Override
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
+        calls.add("releases" + directory.map(name -> " of " + name).orElse(""));
+        ReleaseVersion version = new ReleaseVersion(
+                "app", "0123456789abcdef".repeat(4), true, "", ID, "node-1", 1000, 3, false, Instant.EPOCH);
+        return CompletableFuture.completedFuture(
+                new GatheredAnswers<>(new TreeMap<>(Map.of("node-2", List.of(version))), List.of(), List.of("node-3")));
+    }
+
+    @Override
+    public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
+        calls.add(
+                "rollback " + directory + version.map(digits -> " to " + digits).orElse("") + receivers(options));
+        return CompletableFuture.completedFuture(SENT);
+    }
+
+    @Override
+    public NodeLimits limits() {
+        return limits;
+    }
+
+    @Override
+    public NodeLimits limits(UnaryOperator<NodeLimits> change) {
+        limits = change.apply(limits);
+        calls.add("limits");
+        return limits;
+    }
+
+    @Override
+    public Optional<SendReport> limit(String id, long bitsPerSecond) {
+        calls.add("limit " + id + " to " + bitsPerSecond);
+        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+    }
+
+    @Override
+    public Optional<SendReport> cancel(String id) {
+        calls.add("cancel " + id);
+        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+    }
+
+    @Override
+    public List<JournalEntry> journal(int limit) {
+        calls.add("journal " + limit);
+        return List.of(ENTRY);
+    }
+
+    @Override
+    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options) {
+        requireTopic(topic);
+        calls.add("subscribe " + topic + " " + options);
+        return deliveries.mapMaterializedValue(unused -> new Subscription() {
+            @Override
+            public CompletionStage<Done> ready() {
+                return ready;
+            }
+
+            @Override
+            public void cancel() {}
+        });
+    }
+
+    @Override
+    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options) {
+        requireTopic(topic);
+        calls.add("publish " + topic + " " + options.ack());
+        AtomicLong number = new AtomicLong();
+        return Flow.<byte[]>create().map(value -> {
+            calls.add("value " + new String(value, StandardCharsets.UTF_8));
+            if (value.length == 0) {
+                throw new OverlayException("the group was left");
+            }
+            return new Receipt(topic, PUBLISHER, number.incrementAndGet(), options.ack(), 3, List.of(), false);
+        });
+    }
+
+    @Override
+    public CompletionStage<List<TopicReport>> topics() {
+        return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
+    }
+
+    @Override
+    public CompletionStage<?> left() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public Set<String> membersWithKnownLabels() {
+        return groupMembers().stream().map(MemberInfo::name).collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<MemberInfo> groupMembers() {
+        return List.of(new MemberInfo("a", "10.0.0.7:7350", Instant.EPOCH, new TreeMap<>(Map.of("role", "web"))));
+    }
+
+    @Override
+    public CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
+        return CompletableFuture.completedFuture(
+                new TreeMap<>(Map.of("a", new RoundTrip(Duration.ofMillis(12), true))));
+    }
+
+    @Override
+    public List<String> tables() {
+        return tables.names();
+    }
+
+    @Override
+    public StateTable<byte[]> state(String table) {
+        return tables.table(table, TopicCodec.bytes());
+    }
+
+    @Override
+    public Questions<byte[], byte[]> questions(String topic) {
+        return questions.questions(topic, TopicCodec.bytes(), TopicCodec.bytes());
+    }
+
+    /** A group of this node alone. */
+    private final class Alone implements QuestionDesk.Group {
+        @Override
+        public void ask(StateMessage.Asked question, Collection<String> members) {
+            questions.asked(question.id(), question.topic(), question.question());
+        }
+
+        @Override
+        public void failed(long id, String reason) {
+            questions.answers(id, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.of(reason))), true);
+        }
+
+        @Override
+        public void answered(long id, Optional<Value> answer) {
+            questions.answers(id, List.of(new StateMessage.Answer("a", answer)), true);
+        }
+
+        @Override
+        public List<String> members() {
+            return List.of("a", "b");
+        }
+
+        @Override
+        public List<String> named(List<String> namesAndLabels) {
+            return namesAndLabels;
+        }
+
+        @Override
+        public Executor callbacks() {
+            return Runnable::run;
+        }
+    }
+
+    @Override
+    public int messageBytesMax() {
+        return MESSAGE_BYTES_MAX;
+    }
+
+    private static void requireTopic(String topic) {
+        if (topic.isBlank()) {
+            throw new OverlayException("'" + topic + "' is no name of a topic");
+        }
+    }
+
+    @Override
+    public CompletionStage<Health> health() {
+        calls.add("health");
+        return CompletableFuture.completedFuture(health);
+    }
+
+    @Override
+    public CompletionStage<ReloadReport> reload() {
+        calls.add("reload");
+        return CompletableFuture.completedFuture(RELOADED);
+    }
+
+    @Override
+    public void leave() {
+        calls.add("leave");
+    }
+}

@@ -1,0 +1,238 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Metric;
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.group.TransferEnds;
+import dev.banyan.overlay.group.TransferPace;
+import dev.banyan.overlay.link.LinkCounters;
+import dev.banyan.overlay.link.LoopStalls;
+import dev.banyan.overlay.origin.GivenBytes;
+import dev.banyan.overlay.security.CertificateWatch;
+import dev.banyan.overlay.security.Expiry;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.overlay.status.NodeMetrics;
+import dev.banyan.overlay.status.NodeStatus;
+import io.netty.util.internal.PlatformDependent;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Tells how a node stands. Any thread. */
+public final class StatusReporter {
+    private static final double NANOS = 1e9;
+
+    private final OverlayNode node;
+    private final Collection<GroupMember> groups;
+    private final DiskSpace disks;
+
+    /** @param groups those that the node is in at any time */
+    StatusReporter(OverlayNode node, Collection<GroupMember> groups) {
+        this.node = node;
+        this.groups = groups;
+        this.disks = new DiskSpace(this::directories);
+    }
+
+    /** Where the node writes, by what it keeps there. */
+    private SortedMap<Path, String> directories() {
+        NodeSettings settings = node.settings();
+        SortedMap<Path, String> directories = new TreeMap<>();
+        settings.stateDirectory().ifPresent(path -> directories.put(path, "state"));
+        settings.origin().directory().ifPresent(path -> directories.put(path, "fetched"));
+        settings.group().spool().directory().ifPresent(path -> directories.put(path, "spool"));
+        groups.forEach(group -> group.receiveDirectory().ifPresent(path -> directories.put(path, "received")));
+        return directories;
+    }
+
+    /** See {@link dev.banyan.overlay.Overlay#metrics}. */
+    CompletionStage<List<Metric>> metrics() {
+        List<CompletableFuture<NodeStatus>> reports = groups.stream()
+                .sorted(Comparator.comparing(GroupMember::name))
+                .map(group -> status(group).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> NodeMetrics.of(
+                        uptimeSeconds(),
+                        reports.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private double uptimeSeconds() {
+        return node.uptime().toNanos() / NANOS;
+    }
+
+    /** How the node stands, and its place in that group. */
+    public CompletionStage<NodeStatus> status(GroupMember group) {
+        CompletableFuture<ClusterView> cluster = node.cluster().toCompletableFuture();
+        CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
+        CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
+        CompletableFuture<List<NodeStatus.Disk>> space = disks.look().toCompletableFuture();
+        return CompletableFuture.allOf(cluster, tree, topics, space)
+                .thenApply(all -> status(group, cluster.join(), tree.join(), topics.join(), space.join()));
+    }
+
+    private NodeStatus status(
+            GroupMember group, ClusterView cluster, TreeSnapshot tree, TopicStats topics, List<NodeStatus.Disk> space) {
+        List<TransferStatus> transfers = group.transfers();
+        List<TransferStatus.State> states =
+                transfers.stream().map(TransferStatus::state).toList();
+        long running = states.stream()
+                .filter(state -> state != TransferStatus.State.COMPLETE && state != TransferStatus.State.ENDED)
+                .count();
+        return new NodeStatus(
+                node.name(),
+                node.settings().cluster(),
+                group.name(),
+                ProcessHandle.current().pid(),
+                node.id().incarnation(),
+                node.controlAddress(),
+                node.dataAddress(),
+                uptimeSeconds(),
+                pauses(node.pauses()),
+                membership(group.name(), cluster, tree),
+                place(tree),
+                traffic(),
+                topics,
+                group.slowReceivers().stream()
+                        .map(s -> new NodeStatus.Slow(
+                                s.topic(), s.receiver(), s.policy().name(), s.count()))
+                        .toList(),
+                (int) running,
+                Collections.frequency(states, TransferStatus.State.COMPLETE),
+                ends(group.transferEnds()),
+                fetched(node.origins().given()),
+                progress(transfers, group.transferPace()),
+                resources(space),
+                node.certificates().map(StatusReporter::certificate).orElse(null));
+    }
+
+    public static NodeStatus.Certificate certificate(CertificateWatch watch) {
+        Expiry expiry = watch.expiry();
+        Instant now = Instant.now();
+        return new NodeStatus.Certificate(
+                expiry.subject(),
+                expiry.at().toString(),
+                expiry.daysLeft(now),
+                expiry.isNear(now),
+                watch.obstacle().orElse(null));
+    }
+
+    private static NodeStatus.Fetched fetched(GivenBytes given) {
+        return new NodeStatus.Fetched(given.fromStore(), given.fromGroup(), given.fromOrigin());
+    }
+
+    private static NodeStatus.TransferEnds ends(TransferEnds.Counts counts) {
+        return new NodeStatus.TransferEnds(byName(counts.sent()), byName(counts.received()));
+    }
+
+    private static SortedMap<String, Long> byName(Map<? extends Enum<?>, Long> counts) {
+        SortedMap<String, Long> named = new TreeMap<>();
+        counts.forEach((what, count) -> named.put(what.name(), count));
+        return named;
+    }
+
+    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferPace.Figures pace) {
+        long missing = transfers.stream()
+                .filter(t -> t.state() == TransferStatus.State.RECEIVING)
+                .mapToLong(t -> t.fileBytes() - t.verifiedBytes())
+                .sum();
+        int waiting = transfers.stream()
+                .filter(t -> t.state() == TransferStatus.State.SENDING)
+                .flatMap(t -> t.receivers().stream())
+                .mapToInt(r -> r.members() - r.verified() - r.failed())
+                .sum();
+        return new NodeStatus.Progress(
+                missing,
+                waiting,
+                pace.idle().toNanos() / NANOS,
+                pace.receivedBytes(),
+                pace.duplicateBytes(),
+                pace.rejectedChunks());
+    }
+
+    private NodeStatus.Resources resources(List<NodeStatus.Disk> space) {
+        LoopStalls stalls = node.linkCounters().stalls();
+        SortedMap<String, Expiry> certificates = new TreeMap<>();
+        node.tls().map(NodeTls::ends).ifPresent(ends -> {
+            certificates.put("node", ends.own());
+            ends.authority().ifPresent(end -> certificates.put("authority", end));
+        });
+        return new NodeStatus.Resources(
+                space,
+                node.diskTasks(),
+                PlatformDependent.usedDirectMemory(),
+                PlatformDependent.maxDirectMemory(),
+                stalls.count(),
+                stalls.nanos() / NANOS,
+                epochSeconds(certificates, Expiry::at),
+                epochSeconds(certificates, Expiry::since));
+    }
+
+    private static SortedMap<String, Long> epochSeconds(
+            SortedMap<String, Expiry> certificates, Function<Expiry, Instant> time) {
+        SortedMap<String, Long> seconds = new TreeMap<>();
+        certificates.forEach((of, expiry) -> seconds.put(of, time.apply(expiry).getEpochSecond()));
+        return seconds;
+    }
+
+    private static NodeStatus.Pauses pauses(RunningClock.Pauses pauses) {
+        return new NodeStatus.Pauses(pauses.count(), pauses.nanos() / NANOS);
+    }
+
+    private static NodeStatus.Membership membership(String group, ClusterView view, TreeSnapshot tree) {
+        boolean alone = tree.parent().isEmpty() && tree.children().isEmpty();
+        boolean elsewhere = !view.otherGroups().isEmpty() && !view.otherGroups().contains(group);
+        return new NodeStatus.Membership(
+                view.state().name(),
+                alone && elsewhere
+                        ? "no other member is known in group " + group + ", but in "
+                                + String.join(", ", view.otherGroups()) + ": check banyan.group"
+                        : view.detail(),
+                view.seeds(),
+                view.members().stream()
+                        .map(m -> new NodeStatus.Member(m.name(), m.address(), m.status(), m.reachable(), m.version()))
+                        .toList());
+    }
+
+    private static NodeStatus.Place place(TreeSnapshot tree) {
+        return new NodeStatus.Place(
+                tree.root().orElse(null),
+                tree.parent().orElse(null),
+                tree.attached(),
+                JsonNumbers.millis(tree.parentRtt()),
+                JsonNumbers.millis(tree.delayToRoot()),
+                JsonNumbers.orNull(tree.coordinateErrorP50()),
+                tree.fanOut(),
+                tree.children().stream().map(TreeSnapshot.Child::name).toList(),
+                tree.subtree().size());
+    }
+
+    private NodeStatus.Traffic traffic() {
+        LinkCounters counters = node.linkCounters();
+        NodeLimits limits = node.limits();
+        return new NodeStatus.Traffic(
+                counters.treeBytesSent(),
+                counters.bulkBytesSent(),
+                counters.bytesReceived(),
+                limits.upBitsPerSecond(),
+                limits.downBitsPerSecond(),
+                limits.sourceBitsPerSecond(),
+                byName(counters.ended()),
+                counters.messagesIgnored() + node.unknownMail(),
+                counters.protocolErrors(),
+                counters.distrusted());
+    }
+}
