@@ -6,13 +6,13 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Properties;
 
-/** The version of Banyan that runs here, as its jar was released. */
+/** The version of this build of Banyan. */
 public final class BuildVersion {
     private static final String VERSION = read();
 
     private BuildVersion() {}
 
-    /** Such as {@code 0.1.0}. */
+    /** Returns the version, such as {@code 0.1.0}. */
     public static String get() {
         return VERSION;
     }
@@ -20,7 +20,7 @@ public final class BuildVersion {
     private static String read() {
         Properties properties = new Properties();
         try (InputStream in = BuildVersion.class.getResourceAsStream("version.properties")) {
-            properties.load(Objects.requireNonNull(in, "version.properties is missing in the jar"));
+            properties.load(Objects.requireNonNull(in, "version.properties is missing from the jar"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a node tells in figures of one of its groups: its place in the tree, transfers and topics. */
+/** The per-group metrics of a node: tree, transfers and topics. */
 final class GroupMetrics {
     private static final double MILLIS = 1e3;
 
@@ -19,7 +19,7 @@ final class GroupMetrics {
     void add(NodeStatus status) {
         all.info(
                 "banyan_node",
-                "The name of the node, its cluster and its group.",
+                "Names of the node, its cluster and its group.",
                 Map.of("name", status.name(), "cluster", status.cluster(), "group", status.group()));
         add(status.place());
         add(status.topics());
@@ -33,24 +33,24 @@ final class GroupMetrics {
     private void add(NodeStatus.Place place) {
         all.gauge(
                 "banyan_tree_attached",
-                "1 if the node has heard from the root of its tree lately, else 0.",
+                "1 if the node has received a recent root heartbeat, else 0.",
                 place.attached() ? 1 : 0);
         all.gauge(
                 "banyan_tree_children",
-                "Children of the node in the tree.",
+                "Number of the node's children.",
                 place.children().size());
-        all.gauge("banyan_tree_fan_out", "Most children that the node takes in the tree.", place.fanOut());
+        all.gauge("banyan_tree_fan_out", "Maximum number of children that the node accepts.", place.fanOut());
         all.gauge(
                 "banyan_tree_subtree_members",
-                "Members below the node in the tree; at the root all others.",
+                "Descendants of the node. On the root, this counts all other members of the group.",
                 place.subtreeMembers());
         all.gauge(
                 "banyan_tree_parent_rtt_seconds",
-                "Round trip from the node to its parent in the tree; 0 at the root.",
+                "Round-trip time to the parent; 0 on the root.",
                 place.parentRttMillis() / MILLIS);
         all.gauge(
                 "banyan_tree_delay_to_root_seconds",
-                "Estimated delay of one way from the root to the node along the tree.",
+                "Estimated one-way delay from the root along the tree.",
                 place.delayToRootMillis() / MILLIS);
     }
 
@@ -58,17 +58,17 @@ final class GroupMetrics {
         Map<Map<String, String>, Long> slow = new LinkedHashMap<>();
         receivers.forEach(
                 s -> slow.put(Map.of("topic", s.topic(), "receiver", s.receiver(), "policy", s.policy()), s.count()));
-        all.counters("banyan_slow_receivers", "How often a receiver was too slow for a topic.", slow);
+        all.counters(
+                "banyan_slow_receivers",
+                "Times that a tree neighbour or a local subscriber was too slow for a topic, by slow-subscriber policy: DEMOTE, BLOCK or DISCONNECT.",
+                slow);
     }
 
     private void addTransfers(NodeStatus status) {
-        all.gauge(
-                "banyan_transfers_running",
-                "File transfers that are under way at the node.",
-                status.transfersRunning());
+        all.gauge("banyan_transfers_running", "Transfers in progress on the node.", status.transfersRunning());
         all.gauge(
                 "banyan_transfers_kept",
-                "File transfers that are complete at the node, which offers the file to members that come late.",
+                "Completed transfers that the node still serves to members that join late.",
                 status.transfersKept());
         NodeStatus.TransferEnds ends = status.transferEnds();
         if (ends != null) {
@@ -77,8 +77,8 @@ final class GroupMetrics {
             ends.received().forEach((how, count) -> counts.put(ended("receiver", how), count));
             all.counters(
                     "banyan_transfers_ended",
-                    "File transfers that ended at the node, by its role in them and by outcome: complete, partial (some receivers do"
-                            + " not have the file), nobody (there was no receiver), cancelled or failed.",
+                    "Finished transfers, by role (source, receiver) and outcome: complete, partial (some"
+                            + " recipients did not receive the file), nobody (no recipients), cancelled or failed.",
                     counts);
         }
     }
@@ -90,67 +90,59 @@ final class GroupMetrics {
     private void add(NodeStatus.Progress progress) {
         all.gauge(
                 "banyan_transfer_missing_bytes",
-                "Bytes that the node yet lacks of the files that others send to it.",
+                "Bytes that remain to be received in incoming transfers.",
                 progress.missingBytes());
         all.gauge(
                 "banyan_transfer_waiting_receivers",
-                "Receivers that do not have yet what the node sends, over all its transfers.",
+                "Unfinished recipients, summed over the transfers of which the node is the source.",
                 progress.waitingReceivers());
         all.gauge(
                 "banyan_transfer_idle_seconds",
-                "Longest time for which a transfer under way has brought nothing new to the node or, if the node sends the file, to any"
-                        + " receiver.",
+                "Longest time since a running transfer made progress on this node or, if the node is its"
+                        + " source, on any recipient.",
                 progress.idleSeconds());
         all.counter(
                 "banyan_transfer_received_bytes",
-                "Bytes of files that the node received, duplicates included.",
+                "File bytes received, including duplicates.",
                 progress.receivedBytes());
         all.counter(
-                "banyan_transfer_duplicate_bytes",
-                "Bytes of files that the node received although it had them.",
-                progress.duplicateBytes());
+                "banyan_transfer_duplicate_bytes", "File bytes received more than once.", progress.duplicateBytes());
         all.counter(
                 "banyan_transfer_rejected_chunks",
-                "Pieces of files that came damaged and that the node fetched again.",
+                "Chunks that failed verification and were requested again.",
                 progress.rejectedChunks());
     }
 
     private void add(TopicStats topics) {
-        all.gauge("banyan_topics", "Topics that the node knows.", topics.topics());
-        all.gauge("banyan_streams", "Streams of topics that the node knows, one for each publisher.", topics.streams());
-        all.gauge("banyan_publishers", "Publishers of topics that are open at the node.", topics.publishers());
-        all.gauge("banyan_subscriptions", "Subscriptions to topics that are open at the node.", topics.subscriptions());
-        all.gauge(
-                "banyan_stream_memory_bytes",
-                "Memory that messages of topics take at the node, or that was promised for them.",
-                topics.memoryBytes());
+        all.gauge("banyan_topics", "Topics known to the node.", topics.topics());
+        all.gauge("banyan_streams", "Topic streams known to the node, one per publisher.", topics.streams());
+        all.gauge("banyan_publishers", "Open publishers on the node.", topics.publishers());
+        all.gauge("banyan_subscriptions", "Open subscriptions on the node.", topics.subscriptions());
+        all.gauge("banyan_stream_memory_bytes", "Memory used or reserved for topic messages.", topics.memoryBytes());
         all.gauge(
                 "banyan_stream_memory_limit_bytes",
-                "Most memory that messages of topics may take at the node.",
+                "Maximum memory for topic messages (banyan.live.memory).",
                 topics.memoryLimitBytes());
         all.counter(
                 "banyan_demotions",
-                "How often the node stopped waiting for a receiver that was too slow for a topic.",
+                "Times that the node demoted a slow child or subscriber, so that it no longer applies back-pressure.",
                 topics.demotions());
         all.counter(
                 "banyan_stream_refusals",
-                "Streams, topics and subscriptions that the node refused for want of room.",
+                "Streams, topics and subscriptions rejected because a limit was reached.",
                 topics.refused());
-        all.counter(
-                "banyan_stream_duplicate_bytes",
-                "Bytes of topics that the node received although it had them.",
-                topics.duplicateBytes());
+        all.counter("banyan_stream_duplicate_bytes", "Topic bytes received more than once.", topics.duplicateBytes());
         all.counter(
                 "banyan_stream_stray_bytes",
-                "Bytes of topics that the node received although nobody there wanted them.",
+                "Topic bytes received and discarded because the node did not need them.",
                 topics.strayBytes());
         all.counter(
                 "banyan_stream_protocol_errors",
-                "Links that the node closed because the other end broke the protocol of topics.",
+                "Links that the node closed because the peer violated the topic protocol.",
                 topics.protocolErrors());
         all.counter(
                 "banyan_stream_upstream_changes",
-                "How often the node began to take a stream of a topic from another neighbour.",
+                "Times that the node switched a topic stream to another upstream neighbour.",
                 topics.upstreamChanges());
     }
 }

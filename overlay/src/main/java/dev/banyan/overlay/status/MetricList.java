@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Gathers metrics in their order. One that is told of several groups is one metric, whose values have a label for the group. */
+/** Collects metrics in insertion order. Values that are added under the same name are merged into one metric. */
 final class MetricList {
     private final Map<String, Metric> all = new LinkedHashMap<>();
-    private SortedMap<String, String> everywhere = new TreeMap<>();
+    private SortedMap<String, String> commonLabels = new TreeMap<>();
 
     List<Metric> all() {
         return List.copyOf(all.values());
     }
 
-    /** What is told from now on has that label too. */
+    /** Adds this label to all values that follow. */
     void label(String name, String value) {
-        everywhere = new TreeMap<>(Map.of(name, value));
+        commonLabels = new TreeMap<>(Map.of(name, value));
     }
 
     void info(String name, String help, Map<String, String> labels) {
         add(Kind.INFO, name, help, Map.of(labels, 1));
     }
 
-    void gauge(String name, String help, double value) {
+    void gauge(String name, String help, Number value) {
         add(Kind.GAUGE, name, help, Map.of(Map.of(), value));
     }
 
@@ -39,7 +39,7 @@ final class MetricList {
         add(Kind.GAUGE, name, help, values);
     }
 
-    void counter(String name, String help, double value) {
+    void counter(String name, String help, Number value) {
         add(Kind.COUNTER, name, help, Map.of(Map.of(), value));
     }
 
@@ -61,7 +61,7 @@ final class MetricList {
         Metric known = all.get(name);
         List<Metric.Value> sum = new ArrayList<>(known == null ? List.of() : known.values());
         values.forEach((labels, value) -> {
-            SortedMap<String, String> together = new TreeMap<>(everywhere);
+            SortedMap<String, String> together = new TreeMap<>(commonLabels);
             together.putAll(labels);
             sum.add(new Metric.Value(together, value.doubleValue()));
         });

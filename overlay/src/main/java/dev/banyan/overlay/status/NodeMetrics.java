@@ -8,13 +8,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What a node tells of itself in figures, with the names and units that are usual with Prometheus. Names and labels never change. */
+/**
+ * Derives a node's metrics from its status. Names and units follow the Prometheus conventions; names and labels are
+ * released and never change.
+ */
 public final class NodeMetrics {
     private final MetricList all = new MetricList();
 
     private NodeMetrics() {}
 
-    /** Of a node that is in one group. */
+    /** Returns the metrics of a standalone node, which is in exactly one group. */
     public static List<Metric> of(NodeStatus status) {
         NodeMetrics metrics = new NodeMetrics();
         metrics.addUptime(status.uptimeSeconds());
@@ -24,9 +27,9 @@ public final class NodeMetrics {
     }
 
     /**
-     * Of a node that may be in several groups or none. What concerns one of them has the label {@code group}.
+     * Returns the metrics of a node in any number of groups. Per-group metrics have the label "group".
      *
-     * @param groups how the node stands, as each of its groups tells it; without any, only its uptime is told
+     * @param groups the status of the node in each of its groups; if empty, only the uptime is returned
      */
     public static List<Metric> of(double uptimeSeconds, List<NodeStatus> groups) {
         NodeMetrics metrics = new NodeMetrics();
@@ -46,11 +49,12 @@ public final class NodeMetrics {
     private void addNode(NodeStatus status) {
         all.counter(
                 "banyan_pauses",
-                "How often the whole process stood still, as in a garbage collection.",
+                "Process pauses longer than banyan.local-pause (250 ms by default), for example for garbage"
+                        + " collection.",
                 status.pauses().count());
         all.counter(
                 "banyan_pause_seconds",
-                "Time that the whole process stood still.",
+                "Total duration of process pauses.",
                 status.pauses().seconds());
         add(status.membership());
         add(status.traffic());
@@ -69,45 +73,49 @@ public final class NodeMetrics {
                 membership.state().equals("MEMBER") ? 1 : 0);
         all.gauges(
                 "banyan_cluster_members",
-                "Members of the cluster that the node knows, itself included.",
+                "Cluster members known to the node, including itself, by Pekko Cluster status (Joining,"
+                        + " WeaklyUp, Up, Leaving, Exiting, Down).",
                 "status",
                 membership.members().stream()
                         .collect(
                                 Collectors.groupingBy(NodeStatus.Member::status, TreeMap::new, Collectors.counting())));
         all.gauge(
                 "banyan_cluster_members_unreachable",
-                "Members of the cluster that do not answer the node.",
+                "Cluster members that are unreachable.",
                 membership.members().stream().filter(m -> !m.reachable()).count());
     }
 
     private void add(NodeStatus.Traffic traffic) {
         all.counters(
                 "banyan_link_sent_bytes",
-                "Bytes sent over links, headers included.",
+                "Bytes sent over links, including headers, by kind of link: tree (topics, state and"
+                        + " announcements) or bulk (file data).",
                 "kind",
                 Map.of("tree", traffic.treeBytesSent(), "bulk", traffic.bulkBytesSent()));
         all.counter(
-                "banyan_link_received_bytes", "Bytes received over links, headers included.", traffic.bytesReceived());
+                "banyan_link_received_bytes", "Bytes received over links, including headers.", traffic.bytesReceived());
         all.counters(
                 "banyan_link_ends",
-                "Links of the node that ended or were refused, by reason.",
+                "Links that were closed or rejected, by reason, such as CLOSED_BY_PEER, CONNECTION_LOST,"
+                        + " SILENT or TLS_FAILED.",
                 "reason",
                 traffic.linkEnds());
         all.counter(
                 "banyan_link_protocol_errors",
-                "Links that the node ended because the other end broke the protocol.",
+                "Links that the node closed because the peer violated the protocol.",
                 traffic.protocolErrors());
         all.counter(
                 "banyan_link_distrusted",
-                "Connections that ended because one end did not trust the other's certificate, or had none.",
+                "Connections that failed because a certificate was rejected or only one side uses TLS.",
                 traffic.distrusted());
         all.counter(
                 "banyan_messages_ignored",
-                "Messages of other nodes that the node does not know, since they are of a later version.",
+                "Messages that the node ignored because their type belongs to a later version.",
                 traffic.messagesIgnored());
         all.gauges(
                 "banyan_limit_bits_per_second",
-                "Most that the node may send (up), take (down) and send as a source of files; 0 for no limit.",
+                "Bandwidth limits for transfers: up (all sending), down (all receiving) and source (sending"
+                        + " as a source). 0 means no limit.",
                 "of",
                 Map.of(
                         "up", traffic.upLimitBitsPerSecond(),
@@ -118,8 +126,9 @@ public final class NodeMetrics {
     private void add(NodeStatus.Fetched fetched) {
         all.counters(
                 "banyan_fetched_bytes",
-                "Bytes that clients of the node got of content from outside the group, by where the node had them from: its store,"
-                        + " other members of the group, or the origin itself.",
+                "Downloaded bytes served to the node's clients, by where they came from: store (the local"
+                        + " cache), group (other members) or origin. Excludes responses that the registry mirror only"
+                        + " relays.",
                 "from",
                 Map.of(
                         "store", fetched.fromStore(),
@@ -137,39 +146,42 @@ public final class NodeMetrics {
         });
         all.gauges(
                 "banyan_disk_free_bytes",
-                "Bytes that the node may still write to the file system of a directory, by what it keeps there.",
+                "Usable space on the file system of a directory, by the directory's use: received, state,"
+                        + " fetched or spool.",
                 free);
-        all.gauges("banyan_disk_size_bytes", "Size of the file system of a directory of the node.", size);
+        all.gauges("banyan_disk_size_bytes", "Size of the file system of a directory.", size);
         all.gauge(
                 "banyan_disk_tasks",
-                "Reads, writes and checks of files that the node has begun or that wait for the disk.",
+                "Disk reads, writes and verifications that are queued or running.",
                 resources.diskTasks());
         if (resources.bufferBytes() >= 0) {
             all.gauge(
                     "banyan_buffer_memory_bytes",
-                    "Memory outside the heap that buffers of links and files take.",
+                    "Direct memory used by network and file buffers.",
                     resources.bufferBytes());
             all.gauge(
                     "banyan_buffer_memory_limit_bytes",
-                    "Most memory outside the heap that buffers may take; beyond it links fail.",
+                    "Maximum direct memory for buffers. Links fail when it is exhausted.",
                     resources.bufferLimitBytes());
         }
         all.counter(
                 "banyan_event_loop_stalls",
-                "How often an event loop of the node was too busy for what was due, for 0.1 s or more.",
+                "Times that an event loop was late by 0.1 s or more.",
                 resources.loopStalls());
         all.counter(
                 "banyan_event_loop_stall_seconds",
-                "Time for which event loops of the node were too busy for what was due, where that took 0.1 s or more.",
+                "Total duration of event loop stalls of 0.1 s or more.",
                 resources.loopStallSeconds());
         all.gauges(
                 "banyan_certificate_end_timestamp_seconds",
-                "When certificates end, in seconds since the Unix epoch: that of the node, and that of the authority that issued it.",
+                "Expiry time, in seconds since the Unix epoch, of the node's certificate (node) and of its"
+                        + " CA's (authority).",
                 "of",
                 resources.certificateEnds());
         all.gauges(
                 "banyan_certificate_start_timestamp_seconds",
-                "When the same certificates became valid, in seconds since the Unix epoch.",
+                "Start of validity, in seconds since the Unix epoch, of the node's certificate (node) and of"
+                        + " its CA's (authority). The lifetime is the expiry time minus this value.",
                 "of",
                 Objects.requireNonNullElseGet(resources.certificateStarts(), TreeMap::new));
     }

@@ -49,7 +49,7 @@ class OverlayMetricsTest {
             assertThat(names()).isEqualTo(told);
             assertThat(registry.scrape().lines())
                     .contains("banyan_tree_attached{group=\"g\",service=\"shop\"} 1.0")
-                    .anyMatch(line -> line.startsWith("# HELP banyan_tree_attached 1 if the node has heard"));
+                    .anyMatch(line -> line.startsWith("# HELP banyan_tree_attached 1 if the node has received"));
 
             node.close();
             await().until(() -> names().isEmpty());

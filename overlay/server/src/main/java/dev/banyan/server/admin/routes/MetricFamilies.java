@@ -25,7 +25,7 @@ final class MetricFamilies {
         try {
             WRITER.write(out, all.build());
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
+            throw new UncheckedIOException(e);
         }
         return out.toByteArray();
     }
@@ -84,7 +84,7 @@ final class MetricFamilies {
         all.metricSnapshot(counter.build());
     }
 
-    /** Counts of events and the sums of what was measured of them; both have the same labels. */
+    /** Adds a summary without quantiles. Both maps have the same keys. */
     void summaries(String name, String help, Map<Labels, Double> counts, Map<Labels, Double> sums) {
         SummarySnapshot.Builder summary = SummarySnapshot.builder().name(name).help(help);
         counts.forEach((labels, count) -> summary.dataPoint(SummarySnapshot.SummaryDataPointSnapshot.builder()

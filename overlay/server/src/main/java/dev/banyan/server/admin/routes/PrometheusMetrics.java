@@ -6,14 +6,13 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 
-/** A node's status and its process as Prometheus reads them. */
+/** Renders the metrics of a node and its process in the Prometheus text format. */
 final class PrometheusMetrics {
-    /** Of what {@link #of} returns. */
+    /** The content type of the result of {@link #of}. */
     static final ContentType CONTENT_TYPE = ContentTypes.parse(PrometheusTextFormatWriter.CONTENT_TYPE);
 
     private PrometheusMetrics() {}
 
-    /** All of it. */
     static byte[] of(NodeStatus status) {
         MetricFamilies all = new MetricFamilies();
         NodeMetrics.of(status).forEach(all::add);
