@@ -18,7 +18,7 @@ public final class Callbacks {
      * Another thread whenever all are busy, for a callback may wait for another one or for a disk: as many as the application has callbacks
      * that have not returned. The JVM does not end before they have.
      */
-    static final Executor POOL = new ThreadPoolExecutor(
+    public static final Executor POOL = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,

@@ -2,6 +2,7 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -12,7 +13,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a {@link StreamingActor} is told. */
-sealed interface GroupCommand {
+public sealed interface GroupCommand {
     /** The group as the membership service sees it now, oldest member first, this node included. */
     record ContactsChanged(List<NodeId> oldestFirst) implements GroupCommand {}
 

@@ -1,9 +1,10 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
@@ -28,7 +29,7 @@ public record GroupHost(
         String dataAddress,
         LinkService links,
         TransferFactory transfers,
-        Origins origins,
+        FetchResources origins,
         GroupSettings settings,
         AtomicLong transferNumbers,
         AtomicInteger publisherNumbers,

@@ -7,14 +7,19 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.LiveFeed;
+import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.link.Alarm;
 import dev.banyan.overlay.live.LiveShell;
 import dev.banyan.overlay.live.StreamsOwner;
+import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.transfers.PlannerThread;
+import dev.banyan.overlay.transfers.TransferRegistry;
 import dev.banyan.tree.actor.TreeView;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Durations;
@@ -43,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * Hosts the {@link GroupCore} of one group at one node. The core, the group's tree links and its streaming actor share one event loop, so
  * nothing here needs a lock. Methods are for that loop, except where noted.
  */
-final class GroupLoop implements GroupActions, StreamsOwner {
+public final class GroupLoop implements GroupActions, StreamsOwner {
     /** Hears of the group beyond its links and transfers; on the loop, must not block. */
     interface Listener {
         void mail(NodeId to, TreeMessage message);
@@ -68,18 +73,18 @@ final class GroupLoop implements GroupActions, StreamsOwner {
 
     /** Something for the core. */
     @FunctionalInterface
-    interface Telling {
+    public interface Telling {
         void tell(GroupCore core, long nowNanos);
     }
 
     /** What neighbours and the application hear when this node has left. */
-    static final String LEFT = "this node has left the group";
+    public static final String LEFT = "this node has left the group";
     /** What whoever asks for something hears when there is no event loop any more. */
-    static final String STOPPED = "this node has stopped";
+    public static final String STOPPED = "this node has stopped";
     /** What neighbours hear after a fault. */
     private static final String FAILED = "an error interrupted the group at this node";
     /** What the application hears then, of all that it had begun. */
-    static final String INTERRUPTED =
+    public static final String INTERRUPTED =
             "an error in this program interrupted the group at this node, which joins it again"
                     + " by itself; begin this anew";
 
@@ -111,7 +116,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     GroupLoop(
             String name,
             GroupHost host,
-            GroupView view,
+            TransferRegistry view,
             Tables tables,
             QuestionDesk questions,
             Releases releases,
@@ -147,16 +152,16 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     /** Any thread. */
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
     /** Any thread. */
-    LiveShell live() {
+    public LiveShell live() {
         return live;
     }
 
-    GroupCore core() {
+    public GroupCore core() {
         return core;
     }
 
@@ -164,7 +169,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
         return ports;
     }
 
-    GroupTransfers transfers() {
+    public GroupTransfers transfers() {
         return transfers;
     }
 
@@ -173,7 +178,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     /** Asks this node's place in the tree. Any thread. */
-    <T> CompletableFuture<T> askTree(Function<Attachment, T> question) {
+    public <T> CompletableFuture<T> askTree(Function<Attachment, T> question) {
         return ask(answer -> answer.complete(question.apply(core.attachment())));
     }
 
@@ -182,7 +187,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
      *
      * @return false if that has stopped, since the node has then
      */
-    boolean later(Runnable task) {
+    public boolean later(Runnable task) {
         try {
             loop.execute(() -> run(task));
             return true;
@@ -198,7 +203,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
      * @param how completes what it is given, then or later
      * @return fails with an {@link OverlayException} if the node has stopped, or {@code how} throws
      */
-    <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> how) {
+    public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> how) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         boolean taken = later(() -> {
             try {
@@ -215,7 +220,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     /** Does something that concerns the group; what it throws is a fault of the group. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
@@ -224,7 +229,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     /** Tells the core, after what it is being told, and carries out what it decides. */
-    void tell(Telling what) {
+    public void tell(Telling what) {
         if (over) {
             return;
         }
@@ -291,7 +296,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
         }
     }
 
-    boolean isOver() {
+    public boolean isOver() {
         return over;
     }
 
@@ -403,7 +408,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     /** Writes this node's value; see {@link Tables.Writer}. Any thread. */
-    CompletionStage<Done> put(String table, Optional<Value> value) {
+    public CompletionStage<Done> put(String table, Optional<Value> value) {
         long millis = Instant.now().toEpochMilli();
         return ask(written -> {
             tell((core, now) -> core.put(now, table, millis, value)
@@ -451,7 +456,7 @@ final class GroupLoop implements GroupActions, StreamsOwner {
 
     @Override
     public void makePlan(DirectoryEffect.MakePlan effect) {
-        Planners.run(
+        PlannerThread.run(
                 effect.job(),
                 fault -> later(() -> {
                     if (fault == null) {

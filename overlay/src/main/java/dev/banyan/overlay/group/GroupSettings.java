@@ -6,8 +6,10 @@ import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkSettings;
 import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.member.MemberLabels;
 import dev.banyan.overlay.state.core.StateSettings;
 import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.transfers.SpoolSettings;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.member.BuilderSettings;
@@ -133,18 +135,18 @@ public record GroupSettings(
      * Stripes of a file for so many receivers; one where a file is so small that it is over before a plan has come. Of others even that to
      * nobody yet has more, if the setting allows: who joins later is planned for as well, and takes nothing that others have from the source.
      */
-    int stripesFor(long fileBytes, int receivers) {
+    public int stripesFor(long fileBytes, int receivers) {
         return fileBytes < stripedBytesMin ? 1 : StripePlanner.stripesFor(Math.max(2, receivers), stripes);
     }
 
     /** The same of a file for some members alone, to whom it goes by a plan however small it is. */
-    int stripesForSome(long fileBytes, int receivers) {
+    public int stripesForSome(long fileBytes, int receivers) {
         long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
         return (int) Math.min(chunks, StripePlanner.stripesFor(receivers, stripes));
     }
 
     /** Chunks small enough to flow through a tree of some levels and large enough to cost little. */
-    int preferredChunkBytes(long fileBytes, int stripes) {
+    public int preferredChunkBytes(long fileBytes, int stripes) {
         // Architecture 7: depth x fan-out x chunk <= file / 10, for four levels of this fan-out; a quarter of that for
         // stripes, which take no longer than one copy does.
         long most = fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
@@ -156,7 +158,7 @@ public record GroupSettings(
      * Chunks of a file whose receivers may have an earlier version: a change costs a chunk, so they are small. But many cost processor time, 1.6 times as much
      * for a file of 1 GB.
      */
-    int preferredChunkBytesAgain(long fileBytes, int stripes) {
+    public int preferredChunkBytesAgain(long fileBytes, int stripes) {
         long fine = Math.max(TransferHeader.CHUNK_BYTES_MIN, Long.highestOneBit(fileBytes / CHUNKS_OF_VERSION_MAX) * 2);
         return (int) Math.min(fine, preferredChunkBytes(fileBytes, stripes));
     }

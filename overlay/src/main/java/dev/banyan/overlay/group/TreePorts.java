@@ -8,6 +8,7 @@ import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.live.LiveShell;
+import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;

@@ -6,7 +6,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admission.ControlGate;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.LastingRef;
 import dev.banyan.overlay.membership.Membership;

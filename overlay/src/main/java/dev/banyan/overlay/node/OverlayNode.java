@@ -12,11 +12,10 @@ import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupLives;
-import dev.banyan.overlay.group.GroupMember;
-import dev.banyan.overlay.group.TransferFactory;
+import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.Identity;
@@ -26,14 +25,15 @@ import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.link.Pacer;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
-import dev.banyan.overlay.origin.Origins;
 import dev.banyan.overlay.release.ReceivedDirectories;
 import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ public final class OverlayNode implements Overlay {
     private final ScheduledExecutorService timer;
     private final TransferFactory transfers;
     private final Hooks hooks;
-    private final Origins origins;
+    private final FetchResources origins;
     private final Pacer sourceLimit;
     private volatile NodeLimits limits;
     /** Null while nobody traces; under the lock of this object. */
@@ -135,7 +135,7 @@ public final class OverlayNode implements Overlay {
                 settings.link().downLimitBitsPerSecond(),
                 settings.bulk().sourceLimitBitsPerSecond());
         this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
-        this.origins = new Origins(settings.origin(), settings.name());
+        this.origins = new FetchResources(settings.origin(), settings.name());
         ReceivedDirectories directories = new ReceivedDirectories(
                 settings.bulk().receiveOwners(), FileOpener.SYSTEM, InstantSource.system(), disk::offer);
         settings.group()
@@ -287,7 +287,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** What the node needs to fetch from outside its groups. */
-    public Origins origins() {
+    public FetchResources origins() {
         return origins;
     }
 
@@ -433,7 +433,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** The lives of this node in one group. */
-    private final class Lives implements GroupLives {
+    private final class Lives implements SessionSource {
         private final String group;
         private volatile NodeId present = self;
 

@@ -6,18 +6,18 @@ import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.group.GroupMember;
-import dev.banyan.overlay.group.TransferEnds;
-import dev.banyan.overlay.group.TransferPace;
+import dev.banyan.overlay.fetch.ServedBytes;
 import dev.banyan.overlay.link.LinkCounters;
 import dev.banyan.overlay.link.LoopStalls;
-import dev.banyan.overlay.origin.GivenBytes;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.Expiry;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeMetrics;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.transfers.OutcomeCounter;
+import dev.banyan.overlay.transfers.TransferActivity;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -130,11 +130,11 @@ public final class StatusReporter {
                 watch.obstacle().orElse(null));
     }
 
-    private static NodeStatus.Fetched fetched(GivenBytes given) {
+    private static NodeStatus.Fetched fetched(ServedBytes given) {
         return new NodeStatus.Fetched(given.fromStore(), given.fromGroup(), given.fromOrigin());
     }
 
-    private static NodeStatus.TransferEnds ends(TransferEnds.Counts counts) {
+    private static NodeStatus.TransferEnds ends(OutcomeCounter.Counts counts) {
         return new NodeStatus.TransferEnds(byName(counts.sent()), byName(counts.received()));
     }
 
@@ -144,7 +144,7 @@ public final class StatusReporter {
         return named;
     }
 
-    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferPace.Figures pace) {
+    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Figures pace) {
         long missing = transfers.stream()
                 .filter(t -> t.state() == TransferStatus.State.RECEIVING)
                 .mapToLong(t -> t.fileBytes() - t.verifiedBytes())

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.group.SurveyMail;
+import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.core.ClusterSize;

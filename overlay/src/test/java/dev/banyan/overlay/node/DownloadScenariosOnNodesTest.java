@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.OriginScenario;
-import dev.banyan.overlay.origin.WebServer;
+import dev.banyan.overlay.fetch.OriginScenario;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.origin.WebServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -113,9 +113,9 @@ class DownloadScenariosOnNodesTest {
         @Override
         public List<Path> cached(String name) {
             return NAMES.stream()
-                    .flatMap(node -> new ContentStore(cache(node), 0).items().stream())
+                    .flatMap(node -> new ContentCache(cache(node), 0).items().stream())
                     .filter(item -> item.whole() && item.name().equals(name))
-                    .map(ContentStore.Item::path)
+                    .map(ContentCache.Item::path)
                     .toList();
         }
     }

@@ -13,8 +13,8 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.bulk.disk.Digests;
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.WebServer;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.origin.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -138,7 +138,7 @@ class FetchOnNodesTest {
             Nodes.Party party = nodes.party("g");
             read(nodes, "a", fetch(party, "a", server.uri("/model"))).join();
             await().until(() -> fetch(party, "a", server.uri("/model")).from() == FetchedContent.From.STORE);
-            ContentStore store = new ContentStore(directory.resolve("content-a"), 0);
+            ContentCache store = new ContentCache(directory.resolve("content-a"), 0);
             assertThat(store.items()).singleElement().matches(store::remove);
 
             assertThat(read(nodes, "a", fetch(party, "a", server.uri("/model")))
@@ -343,8 +343,8 @@ class FetchOnNodesTest {
 
     /** Whether that node has nothing in its store that is not whole. */
     private boolean isNamed(String node) {
-        return new ContentStore(directory.resolve("content-" + node), 0)
-                .items().stream().allMatch(ContentStore.Item::whole);
+        return new ContentCache(directory.resolve("content-" + node), 0)
+                .items().stream().allMatch(ContentCache.Item::whole);
     }
 
     @Test

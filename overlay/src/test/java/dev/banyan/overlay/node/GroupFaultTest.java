@@ -15,7 +15,7 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.group.CoreFault;
+import dev.banyan.overlay.member.CoreFault;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.tree.actor.TreeBuilder;
 import java.nio.file.Path;

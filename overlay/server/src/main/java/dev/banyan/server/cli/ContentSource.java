@@ -10,7 +10,7 @@ interface ContentSource {
     /**
      * The content from a position on.
      *
-     * @param bytes of the whole content; {@link dev.banyan.overlay.origin.OriginContent#UNKNOWN} if only its end tells
+     * @param bytes of the whole content; {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN} if only its end tells
      * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version equal only for parts of the same content
      */

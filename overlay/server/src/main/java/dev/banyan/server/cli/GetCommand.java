@@ -2,8 +2,8 @@ package dev.banyan.server.cli;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.tree.config.BitRate;
 import java.io.FileDescriptor;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.overlay.origin.NotSharedException;
-import dev.banyan.overlay.origin.OriginContent;
-import dev.banyan.overlay.origin.Retries;
+import dev.banyan.overlay.fetch.NotSharedException;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.Retries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

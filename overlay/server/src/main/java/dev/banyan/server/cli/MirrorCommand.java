@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.NodeConfig;
-import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.server.mirror.ClientSetup;
 import dev.banyan.server.mirror.MirrorSettings;
 import dev.banyan.tree.config.Section;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.OriginSettings;
-import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

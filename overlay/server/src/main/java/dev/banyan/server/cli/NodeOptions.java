@@ -1,9 +1,9 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.NodeConfig;
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.OriginSettings;
 import dev.banyan.server.mirror.MirrorSettings;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Files;
@@ -62,9 +62,9 @@ final class NodeOptions {
     }
 
     /** What the node keeps of what it fetched; empty if nothing. */
-    Optional<ContentStore> store() {
+    Optional<ContentCache> store() {
         OriginSettings settings = originSettings();
-        return settings.directory().map(directory -> new ContentStore(directory, settings.bytesMax()));
+        return settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));
     }
 
     /** As {@link #originSettings}; without a configuration file, the defaults. */

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.origin.NotSharedException;
+import dev.banyan.overlay.fetch.NotSharedException;
 import dev.banyan.server.admin.json.FetchHeaders;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,10 +1,10 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.OriginContent;
-import dev.banyan.overlay.origin.OriginException;
-import dev.banyan.overlay.origin.core.CacheKeys;
-import dev.banyan.overlay.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package dev.banyan.server.cli;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.mirror.ImageName;
 import dev.banyan.server.mirror.ImageRegistry;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.tree.config.BitRate;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.ContentStore.Item;
-import dev.banyan.overlay.origin.core.HttpUrl;
-import dev.banyan.overlay.origin.core.SharingRules;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.ContentCache.Item;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.SharingRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ public final class StoreCommand {
         this.console = console;
     }
 
-    private ContentStore store() {
+    private ContentCache store() {
         return node.store()
                 .orElseThrow(() -> new CommandFailedException(
                         "this node keeps nothing: neither banyan.origin.directory nor banyan.state-directory is set"));
@@ -85,15 +85,15 @@ public final class StoreCommand {
             name = "verify",
             description = "Verify cached files against their digests and delete corrupt ones. Fails if there were any.")
     void verify() {
-        ContentStore store = store();
+        ContentCache store = store();
         int right = 0;
         List<Item> wrong = new ArrayList<>();
         List<Item> items = items(store);
         for (Item item : items) {
-            ContentStore.Check check = check(store, item);
-            if (check == ContentStore.Check.RIGHT) {
+            ContentCache.Check check = check(store, item);
+            if (check == ContentCache.Check.RIGHT) {
                 right++;
-            } else if (check == ContentStore.Check.WRONG) {
+            } else if (check == ContentCache.Check.WRONG) {
                 wrong.add(item);
                 remove(store, item);
                 console.print("removed, as it is damaged: " + item.key());
@@ -106,7 +106,7 @@ public final class StoreCommand {
         }
     }
 
-    private static ContentStore.Check check(ContentStore store, Item item) {
+    private static ContentCache.Check check(ContentCache store, Item item) {
         try {
             return store.check(item);
         } catch (IOException e) {
@@ -114,7 +114,7 @@ public final class StoreCommand {
         }
     }
 
-    private static void remove(ContentStore store, Item item) {
+    private static void remove(ContentCache store, Item item) {
         if (!store.remove(item)) {
             throw new CommandFailedException("cannot remove " + item.path() + "; the log says why");
         }
@@ -128,7 +128,7 @@ public final class StoreCommand {
                             arity = "1..*",
                             description = "A name or digest from 'banyan store list', or a URL.")
                     List<String> what) {
-        ContentStore store = store();
+        ContentCache store = store();
         List<Item> items = items(store);
         SharingRules rules = node.originSettings().http().sharing();
         for (String typed : what) {
@@ -159,7 +159,7 @@ public final class StoreCommand {
     }
 
     /** The entries, with the keys that a node gives them when it upgrades the cache: those of earlier releases can hold secrets. */
-    private List<Item> items(ContentStore store) {
+    private List<Item> items(ContentCache store) {
         SharingRules rules = node.originSettings().http().sharing();
         return store.items().stream()
                 .map(item -> new Item(

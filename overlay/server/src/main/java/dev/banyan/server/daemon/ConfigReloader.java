@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.NodeSettings;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.PekkoConfig;

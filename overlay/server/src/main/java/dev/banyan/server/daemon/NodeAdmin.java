@@ -22,7 +22,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;

@@ -6,7 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.admin.AdminFiles;

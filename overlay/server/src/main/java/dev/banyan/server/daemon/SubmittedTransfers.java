@@ -8,7 +8,7 @@ import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
-import dev.banyan.overlay.origin.OriginAnswer;
-import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.banyan.server.mirror;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.OriginAnswer;
-import dev.banyan.overlay.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.InterruptedIOException;

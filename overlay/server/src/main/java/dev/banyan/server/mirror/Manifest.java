@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpLimits;
 import dev.banyan.server.http.HttpServer;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class MirrorServer implements AutoCloseable {
             MirrorSettings settings,
             Group group,
             Function<String, CompletionStage<FetchedContent>> kept,
-            Origins origins) {
+            FetchResources origins) {
         return start(settings, group::fetch, kept, origins);
     }
 
@@ -57,7 +57,7 @@ public final class MirrorServer implements AutoCloseable {
             MirrorSettings settings,
             BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch,
             Function<String, CompletionStage<FetchedContent>> kept,
-            Origins origins) {
+            FetchResources origins) {
         if (!settings.isOn()) {
             return new MirrorServer(Optional.empty());
         }

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import java.io.IOException;
 import java.net.URI;
 

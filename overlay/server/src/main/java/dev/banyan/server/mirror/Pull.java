@@ -2,7 +2,7 @@ package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -3,9 +3,9 @@ package dev.banyan.server.mirror;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.origin.OriginAnswer;
-import dev.banyan.overlay.origin.OriginException;
-import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class RegistryClient {
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
     private final Registry registry;
-    private final Origins origins;
+    private final FetchResources origins;
     private final BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group;
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
     private final Semaphore pending = new Semaphore(PENDING_MAX);
@@ -42,7 +42,9 @@ final class RegistryClient {
 
     /** @param group is {@link dev.banyan.overlay.Group#fetch} */
     RegistryClient(
-            Registry registry, Origins origins, BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group) {
+            Registry registry,
+            FetchResources origins,
+            BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group) {
         this.registry = registry;
         this.origins = origins;
         this.group = group;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.origin.core.ResponseHead;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 
 /** The HTTP status codes that the mirror sends or acts on. */
 final class Status {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.Origins;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -32,10 +32,10 @@ final class Tags {
 
     private final boolean areKept;
     private final Function<String, CompletionStage<FetchedContent>> kept;
-    private final Origins origins;
+    private final FetchResources origins;
 
     /** @param areKept whether {@code serve-without-origin} is on */
-    Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, Origins origins) {
+    Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
         this.areKept = areKept;
         this.kept = kept;
         this.origins = origins;
@@ -47,7 +47,7 @@ final class Tags {
 
     /** Records what the registry has just reported. */
     void remember(Registry registry, RegistryPath tag, Meaning meaning) {
-        Optional<ContentStore> store = origins.store();
+        Optional<ContentCache> store = origins.store();
         if (!areKept || store.isEmpty()) {
             return;
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.NodeConfig;
-import dev.banyan.overlay.origin.WebServer;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.daemon.NodeProcess;

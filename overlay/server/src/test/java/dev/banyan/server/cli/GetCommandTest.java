@@ -3,10 +3,10 @@ package dev.banyan.server.cli;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.NodeConfig;
-import dev.banyan.overlay.origin.ContentStore;
-import dev.banyan.overlay.origin.Origin;
-import dev.banyan.overlay.origin.WebServer;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -226,7 +226,7 @@ class GetCommandTest {
         }
         assertThat(get(config(), url(), login + "/second?sig=hidden")).isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).doesNotContain("hidden");
-        assertThat(new ContentStore(directory.resolve("a/content"), 0).items())
+        assertThat(new ContentCache(directory.resolve("a/content"), 0).items())
                 .isNotEmpty()
                 .noneMatch(item -> item.key().contains("hidden"));
     }

@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.origin.ContentStore;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,14 +22,14 @@ class StoreCommandTest {
     Path directory;
 
     private final TestConsole console = new TestConsole();
-    private ContentStore store;
+    private ContentCache store;
 
     @BeforeEach
     void fill() throws IOException {
         Files.writeString(directory.resolve("a.conf"), """
                 banyan { name = a, origin.directory = "%s" }
                 """.formatted(directory.resolve("content")));
-        store = new ContentStore(directory.resolve("content"), 1000);
+        store = new ContentCache(directory.resolve("content"), 1000);
         keep(DIGEST, "layer", "content");
         keep(URL + " 5 etag \"1\"", "app.tar", "other");
     }
@@ -63,7 +63,7 @@ class StoreCommandTest {
         Files.writeString(store.path(DIGEST), "cantent");
         assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
         assertThat(console.out()).contains("1 right, 1 damaged, 0 without");
-        assertThat(store.items()).extracting(ContentStore.Item::name).containsExactly("app.tar");
+        assertThat(store.items()).extracting(ContentCache.Item::name).containsExactly("app.tar");
         Files.writeString(store.items().get(0).path(), "Other");
         assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
         assertThat(store.items()).isEmpty();

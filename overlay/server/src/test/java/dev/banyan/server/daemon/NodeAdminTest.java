@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.CoreFault;
-import dev.banyan.overlay.group.GroupMember;
+import dev.banyan.overlay.member.CoreFault;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.admin.json.JournalEntry;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.banyan.server.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.NodeConfig;
-import dev.banyan.overlay.origin.WebServer;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.IOException;
 import java.net.URI;

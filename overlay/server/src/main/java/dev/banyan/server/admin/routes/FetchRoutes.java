@@ -1,9 +1,9 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.origin.NotSharedException;
-import dev.banyan.overlay.origin.OriginException;
-import dev.banyan.overlay.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.NotSharedException;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.UploadReport;

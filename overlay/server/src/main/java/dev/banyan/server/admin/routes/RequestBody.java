@@ -11,7 +11,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.origin.Origin;
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.net.URI;

@@ -1,0 +1,76 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.transfers.GroupTransfers;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Asks the group for content that some member may keep, and that this node cannot fetch. On the group's event loop. */
+final class CacheQueries {
+    private static final int OPEN_MAX = 256;
+    /** How long an answer is waited for. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final GroupLoop group;
+    private final GroupTransfers transfers;
+    private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
+
+    CacheQueries(GroupLoop group, GroupTransfers transfers) {
+        this.group = group;
+        this.transfers = transfers;
+    }
+
+    /** Asks for content. @param answer fails if no member has it */
+    void ask(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        CompletableFuture<Optional<SharedCopy>> first = open.get(key);
+        if (first != null) {
+            pass(first, answer);
+            return;
+        }
+        if (group.isOver() || open.size() >= OPEN_MAX) {
+            answer.completeExceptionally(new OverlayException("this node cannot ask the group for " + key + " now"));
+            return;
+        }
+        open.put(key, answer);
+        // The group has this node fetch it, which it cannot, and asks all members meanwhile whether they keep it.
+        transfers.tell((directory, now) -> directory.want(now, key, true));
+        group.loop().schedule(() -> group.run(() -> giveUp(key, answer)), PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
+        from.whenComplete((content, failure) -> {
+            if (failure == null) {
+                to.complete(content);
+            } else {
+                to.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        if (open.remove(key, answer)) {
+            transfers.tell((directory, now) -> directory.unwant(now, key));
+            answer.completeExceptionally(new OverlayException("no member has " + key));
+        }
+    }
+
+    /** It comes, for whatever reason. */
+    void found(String key, SharedCopy content) {
+        CompletableFuture<Optional<SharedCopy>> answer = open.remove(key);
+        if (answer != null) {
+            answer.complete(Optional.of(content));
+        }
+    }
+
+    /** This node has left the group. */
+    void close(String reason) {
+        open.forEach((key, answer) ->
+                answer.completeExceptionally(new OverlayException("cannot ask the group for " + key + ": " + reason)));
+        open.clear();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.fetch.cache.CachedFile;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.core.Fallback;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Complete content in the cache.
+ *
+ * @param lost runs when the content turns out to be damaged or missing
+ */
+public record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) implements SharedCopy {
+    /** The content, if it is in the cache and has the length that its digests describe. It counts as used now. Blocking. */
+    public static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
+        if (store.find(key).isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            CachedFile file = store.open(key, lost);
+            file.close();
+            return Optional.of(new CachedCopy(store, key, file.sizeBytes(), lost));
+        } catch (StoreException e) {
+            // The store has evicted it, and logged why.
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public long available() {
+        return bytes;
+    }
+
+    @Override
+    public FetchedContent.From from() {
+        return FetchedContent.From.STORE;
+    }
+
+    @Override
+    public Cursor open() {
+        return new Cursor() {
+            private volatile @Nullable CachedFile file;
+            private volatile boolean closed;
+
+            @Override
+            public VerifiedFile await(long end) throws IOException {
+                CachedFile open = file;
+                if (open == null) {
+                    try {
+                        open = store.open(key, () -> {});
+                    } catch (StoreException e) {
+                        throw gone(e);
+                    }
+                    file = open;
+                }
+                if (closed) {
+                    open.close();
+                    throw new ClosedChannelException();
+                }
+                if (open.sizeBytes() != bytes) {
+                    throw gone(new StoreException(StoreException.Kind.SOURCE_CHANGED, "the cached copy was replaced"));
+                }
+                return open.verified();
+            }
+
+            @Override
+            public void failed(VerifiedFile verified, StoreException failure) throws Failure {
+                CachedFile open = file;
+                if (open == null || !open.evictAfter(failure)) {
+                    throw new Failure(String.valueOf(failure.getMessage()), Fallback.NONE, failure);
+                }
+                throw gone(failure);
+            }
+
+            @Override
+            public void close() {
+                closed = true;
+                CachedFile open = file;
+                if (open != null) {
+                    open.close();
+                }
+            }
+        };
+    }
+
+    private Failure gone(StoreException cause) {
+        lost.run();
+        return new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
+    }
+}

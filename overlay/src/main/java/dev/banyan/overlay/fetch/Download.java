@@ -1,0 +1,102 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.bulk.GrowingCopy;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.fetch.core.DownloadFailure;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.Retries;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Downloads content into a transfer, on a thread of its own, and tells the group that it is alive. */
+final class Download {
+    private static final Logger LOG = LoggerFactory.getLogger(Download.class);
+
+    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+    /** Heartbeats stop this long after the last byte, so that another member can take over. */
+    private static final Duration SILENCE_MAX = Duration.ofMillis(500);
+
+    /** Called on any thread, and not after {@link #abandon}. */
+    interface Listener {
+        void alive();
+
+        void failed(DownloadFailure failure, IOException cause);
+    }
+
+    private final TransferHeader header;
+    private final FetchResources origins;
+    private final OriginDownload download;
+    private final Listener listener;
+
+    private volatile boolean abandoned;
+    private volatile boolean over;
+
+    Download(TransferHeader header, OriginContent content, FetchResources origins, Retries retries, Listener listener) {
+        this.header = header;
+        this.origins = origins;
+        this.download = origins.download(content, retries);
+        this.listener = listener;
+    }
+
+    /** Of the transfer that carries the content. */
+    TransferHeader header() {
+        return header;
+    }
+
+    /** Starts filling the copy; returns at once. */
+    void begin(GrowingCopy copy) {
+        heartbeat();
+        origins.blocking().execute(() -> run(copy));
+    }
+
+    /** Stops the download without reporting a failure. Never blocks. */
+    void abandon() {
+        abandoned = true;
+        download.cancel();
+    }
+
+    private void run(GrowingCopy copy) {
+        DownloadFailure wrong = DownloadFailure.WRONG_AFTER_RESUMING;
+        try {
+            long offset = copy.resume();
+            wrong = offset == 0 ? DownloadFailure.WRONG_CONTENT : wrong;
+            download.run(offset, copy::append);
+        } catch (OriginException e) {
+            fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
+        } catch (StoreException e) {
+            fail(copy, copy.isWrong() ? wrong : DownloadFailure.CACHE, e);
+        } catch (IOException e) {
+            fail(copy, DownloadFailure.OUTAGE, e);
+        } catch (RuntimeException e) {
+            LOG.error("the download of {} failed with an internal error", header.fileName(), e);
+            fail(copy, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
+        } finally {
+            over = true;
+        }
+    }
+
+    private void fail(GrowingCopy copy, DownloadFailure failure, IOException cause) {
+        if (!abandoned) {
+            // First, because the transfer ends with its copy.
+            listener.failed(failure, cause);
+            copy.fail(String.valueOf(cause.getMessage()));
+        }
+    }
+
+    private void heartbeat() {
+        if (over || abandoned) {
+            return;
+        }
+        if (download.isAlive(SILENCE_MAX)) {
+            listener.alive();
+        }
+        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, origins.blocking())
+                .execute(this::heartbeat);
+    }
+}

@@ -1,0 +1,247 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.bulk.ContentSink;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.fetch.origin.Retries;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.MessageDigest;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Content while transfers write it into the cache, and its readers. Any thread. */
+public final class IncomingCopy implements ContentSink, SharedCopy {
+    /** Complete content gets its name once it is synced, which takes long for a large file on a slow disk. */
+    private static final Duration NAMING_MAX = Duration.ofMinutes(2);
+
+    private static final Duration NAMING_POLL = Duration.ofMillis(20);
+
+    /** Tells the group's event loop what other threads find out. */
+    interface Owner {
+        void completed();
+
+        void damaged();
+
+        void receivedWrongContent(String reason);
+    }
+
+    private final ContentCache store;
+    private final String key;
+    private final long bytes;
+    private final Owner owner;
+    /** Shared by this node's downloads of the content, between which other members may have tried. */
+    private final Retries retries = Retries.ofNode();
+
+    private volatile From from = From.UNDECIDED;
+    private @Nullable VerifiedFile file;
+    private long readableBytes;
+    private boolean complete;
+    private boolean named;
+    private @Nullable Failure failure;
+    private int readers;
+
+    IncomingCopy(ContentCache store, String key, long bytes, Owner owner) {
+        this.store = store;
+        this.key = key;
+        this.bytes = bytes;
+        this.owner = owner;
+    }
+
+    Retries retries() {
+        return retries;
+    }
+
+    void comesFrom(From source) {
+        from = source;
+    }
+
+    /** A new transfer starts with less than the former one had: readers beyond that wait. */
+    @Override
+    public synchronized void readable(VerifiedFile source, long count) {
+        if (count > 0) {
+            retries.came(count, System.nanoTime());
+        }
+        if (!complete) {
+            readableBytes = source.equals(file) ? Math.max(readableBytes, count) : count;
+            file = source;
+            notifyAll();
+        }
+    }
+
+    @Override
+    public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
+        if (!digestChecked && key.startsWith(Digests.KEY)) {
+            requireDigest(source);
+        }
+        store.seal(key, source);
+        synchronized (this) {
+            file = source;
+            complete = true;
+            notifyAll();
+        }
+        owner.completed();
+    }
+
+    /** Chunk digests prove only that the copy equals the sender's, and a sender of an earlier release does not verify its cache. */
+    private void requireDigest(VerifiedFile source) throws StoreException {
+        MessageDigest whole = Digests.sha256();
+        source.forEachChunk(whole::update);
+        try {
+            Digests.requireKey(key, whole);
+        } catch (StoreException e) {
+            owner.receivedWrongContent("another member sent a damaged copy: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    /** The content has its name in the cache. */
+    synchronized void named() {
+        named = true;
+        notifyAll();
+    }
+
+    /** No more will arrive. Readers of complete content are not affected while they can read it. */
+    synchronized void fail(Failure reason) {
+        failure = failure == null ? reason : failure;
+        notifyAll();
+    }
+
+    synchronized boolean isComplete() {
+        return complete;
+    }
+
+    /** Whether it is still being written, or read. */
+    synchronized boolean isInUse() {
+        return readers > 0 || (!named && failure == null);
+    }
+
+    /** Waits until the content has its name in the cache. */
+    void awaitNamed() throws IOException {
+        try (Cursor cursor = open()) {
+            cursor.await(bytes);
+        }
+        long deadlineNanos = System.nanoTime() + NAMING_MAX.toNanos();
+        while (store.find(key).isEmpty()) {
+            synchronized (this) {
+                if (named || failure != null || System.nanoTime() - deadlineNanos > 0) {
+                    if (store.find(key).isPresent()) {
+                        return;
+                    }
+                    owner.damaged();
+                    throw new Failure("the cached copy is missing", Fallback.REJOIN, failure);
+                }
+            }
+            Retries.pause(NAMING_POLL);
+        }
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public synchronized long available() {
+        VerifiedFile source = file;
+        if (complete || source == null) {
+            return complete ? bytes : 0;
+        }
+        return Math.min(readableBytes, Math.max(0, source.chunkCount() - 1L) * source.chunkBytes());
+    }
+
+    @Override
+    public From from() {
+        return from;
+    }
+
+    @Override
+    public synchronized Cursor open() {
+        readers++;
+        return new Reader();
+    }
+
+    private final class Reader implements Cursor {
+        /** The file of a transfer that has ended. */
+        private @Nullable VerifiedFile unreadable;
+        /** Takes over when the content is complete and its transfer has ended. */
+        private volatile @Nullable Cursor cached;
+
+        private volatile boolean closed;
+
+        @Override
+        public VerifiedFile await(long end) throws IOException {
+            Cursor named = cached;
+            if (named == null) {
+                VerifiedFile growing = awaitGrowing(end);
+                if (growing != null) {
+                    return growing;
+                }
+                awaitNamed();
+                named = new CachedCopy(store, key, bytes, owner::damaged).open();
+                cached = named;
+            }
+            if (closed) {
+                named.close();
+            }
+            return named.await(end);
+        }
+
+        /** Null if only the named file is left. */
+        private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
+            synchronized (IncomingCopy.this) {
+                while (!closed) {
+                    boolean isReadable = file != null && !file.equals(unreadable);
+                    if (complete) {
+                        return isReadable ? file : null;
+                    }
+                    if (failure != null) {
+                        throw failure;
+                    }
+                    if (isReadable && available() >= end && end < bytes) {
+                        return file;
+                    }
+                    try {
+                        IncomingCopy.this.wait();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new InterruptedIOException("interrupted");
+                    }
+                }
+                throw new ClosedChannelException();
+            }
+        }
+
+        @Override
+        public void failed(VerifiedFile source, StoreException cause) throws Failure {
+            Cursor named = cached;
+            if (named != null) {
+                named.failed(source, cause);
+            } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
+                owner.damaged();
+                throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
+            } else {
+                // If complete content is damaged, reading the named file finds that and evicts it.
+                unreadable = source;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (IncomingCopy.this) {
+                readers -= closed ? 0 : 1;
+                closed = true;
+                IncomingCopy.this.notifyAll();
+            }
+            Cursor named = cached;
+            if (named != null) {
+                named.close();
+            }
+        }
+    }
+}

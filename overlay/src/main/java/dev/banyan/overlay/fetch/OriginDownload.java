@@ -1,0 +1,109 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.Retries;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Downloads exactly one version of some content, and resumes it after outages. One thread runs it; any thread may watch or cancel it. */
+public final class OriginDownload {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginDownload.class);
+
+    private static final int PART_BYTES = 64 * 1024;
+
+    /** Receives the content in order. */
+    @FunctionalInterface
+    public interface Sink {
+        void append(byte[] bytes, int length) throws IOException;
+    }
+
+    private final FetchWiring wiring;
+    private final OriginContent content;
+    private final Retries retries;
+    private long position;
+
+    private volatile boolean cancelled;
+    private volatile long lastDataNanos;
+    /** Whether another member would fare no better now: the origin has not failed yet, has asked to wait, or the disk is busy. */
+    private volatile boolean isExcused = true;
+
+    public OriginDownload(FetchWiring wiring, OriginContent content, Retries retries) {
+        this.wiring = wiring;
+        this.content = content;
+        this.retries = retries;
+        this.lastDataNanos = wiring.nanoClock().getAsLong();
+    }
+
+    /**
+     * Downloads from an offset to the end.
+     *
+     * @throws OriginException if the origin fails through all retries, or no longer serves this version
+     */
+    public void run(long offset, Sink sink) throws IOException {
+        position = offset;
+        while (position < content.bytes()) {
+            try {
+                copy(sink);
+            } catch (OriginException e) {
+                Optional<Duration> wait =
+                        retries.after(e, position, wiring.nanoClock().getAsLong());
+                if (cancelled || wait.isEmpty()) {
+                    throw e;
+                }
+                isExcused = e.retryAfter().isPresent();
+                LOG.info("{}; retrying from byte {}", e.getMessage(), position);
+                wiring.pause().sleep(wait.get());
+            }
+        }
+    }
+
+    private void copy(Sink sink) throws IOException {
+        requireRunning();
+        try (InputStream body = wiring.origin().get().open(content, position)) {
+            long start = position;
+            byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
+            while (position < content.bytes()) {
+                int length = body.read(part, 0, (int) Math.min(part.length, content.bytes() - position));
+                requireRunning();
+                if (length < 0 && position > start) {
+                    // An origin may send less than the requested range.
+                    return;
+                }
+                if (length < 0) {
+                    throw OriginException.disconnected(
+                            content.request().url(),
+                            new EOFException(
+                                    "the response ended after " + position + " of " + content.bytes() + " bytes"));
+                }
+                position += length;
+                // The last append syncs the file.
+                isExcused = position == content.bytes();
+                lastDataNanos = wiring.nanoClock().getAsLong();
+                sink.append(part, length);
+            }
+        }
+    }
+
+    private void requireRunning() throws ClosedChannelException {
+        if (cancelled) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    /** Whether data arrived within this time, or waiting for it is in order. */
+    public boolean isAlive(Duration silenceMax) {
+        return isExcused || wiring.nanoClock().getAsLong() - lastDataNanos < silenceMax.toNanos();
+    }
+
+    /** Makes {@link #run} fail before it appends anything more. Never blocks. */
+    public void cancel() {
+        cancelled = true;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.fetch.cache.CachedFile;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.fetch.origin.core.Representation;
+import dev.banyan.overlay.group.GroupCommand;
+import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.transfers.OutgoingTransfer;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Brings content from outside the group to members before anybody asks for it there. */
+public final class Preloads {
+    private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
+    /** A damaged copy is evicted and downloaded again, once. */
+    private static final int ATTEMPTS_MAX = 2;
+
+    private final Fetches fetches;
+    private final GroupLoop group;
+    private final GroupHost host;
+    private final GroupTransfers transfers;
+    private final Consumer<GroupCommand> orders;
+    private final FetchResources origins;
+    /** What this node brings to other members now, by key; any thread. */
+    private final Map<String, Transfer> running = new ConcurrentHashMap<>();
+
+    /** @param orders takes what the application wants of transfers later */
+    public Preloads(
+            Fetches fetches, GroupLoop group, GroupHost host, GroupTransfers transfers, Consumer<GroupCommand> orders) {
+        this.fetches = fetches;
+        this.group = group;
+        this.host = host;
+        this.transfers = transfers;
+        this.orders = orders;
+        this.origins = host.origins();
+    }
+
+    /**
+     * Brings content to members: while this node fetches it, or once it is here, if another member fetches it. Any thread.
+     *
+     * @param takers who is to have it
+     * @param limit what each member sends of it, bits per second; 0 for no limit
+     * @return completes when it is on its way to them
+     */
+    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, Takers takers, long limit) {
+        PendingFetch.Preload preload = new PendingFetch.Preload(takers, limit, new CompletableFuture<>());
+        var unused = fetches.requests()
+                .submit(() -> options.onlyFromGroup() && options.digest().isPresent()
+                        ? prepare(
+                                options.digest().get(),
+                                options.digest().get(),
+                                () -> fetches.requests()
+                                        .inquire(options.digest().get()),
+                                preload)
+                        : prepare(check(uri, options), options, preload))
+                .exceptionally(failure -> preload.begun().completeExceptionally(failure));
+        return preload.begun();
+    }
+
+    /** Checks the request at the origin, waiting through short outages. Blocks. */
+    private OriginContent check(URI uri, FetchOptions options) throws IOException {
+        Retries retries = Retries.upTo(RETRY_AFTER_MAX);
+        while (true) {
+            try {
+                Origin.Opened checked = origins.origin().check(Origin.request(uri, options));
+                checked.body().ifPresent(Origin::close);
+                return checked.content();
+            } catch (OriginException e) {
+                Retries.pause(retries.after(e, 0, System.nanoTime()).orElseThrow(() -> e));
+            }
+        }
+    }
+
+    private boolean prepare(OriginContent content, FetchOptions options, PendingFetch.Preload preload)
+            throws IOException {
+        Representation found = content.representation();
+        String key = found.cacheKey()
+                .orElseThrow(() -> new NotSharedException(
+                        found.restriction().orElseThrow() + "; members could not use a preloaded copy"
+                                + (found.length().isPresent() ? " unless its digest is given" : "")));
+        return prepare(
+                key, content.request().name(), () -> fetches.requests().share(content, options, preload), preload);
+    }
+
+    /** Waits until the transfer has started with the download, or else sends the cached copy. Blocks. */
+    private boolean prepare(String key, String name, FetchResult.Sharing sharing, PendingFetch.Preload preload)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            if (sharing.join() instanceof IncomingCopy growth) {
+                growth.awaitNamed();
+            }
+            if (preload.begun().isDone()) {
+                return true;
+            }
+            try {
+                CachedFile file = openVerified(key);
+                afterOthers(key, () -> send(key, name, file, preload));
+                return true;
+            } catch (StoreException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Damage that the transfer finds would fail the preload; found now, it only costs a download. */
+    private CachedFile openVerified(String key) throws StoreException {
+        CachedFile file = fetches.requests().store().open(key, () -> fetches.evicted(key));
+        try {
+            file.verify();
+            return file;
+        } catch (StoreException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** Two transfers of one content would take each other's place: members that only the first one names would not get it. */
+    private void afterOthers(String key, Runnable next) {
+        Transfer before = running.get(key);
+        if (before == null || before.completion().toCompletableFuture().isDone()) {
+            next.run();
+        } else {
+            before.completion().whenCompleteAsync((result, failure) -> afterOthers(key, next), origins.blocking());
+        }
+    }
+
+    private void send(String key, String name, CachedFile file, PendingFetch.Preload preload) {
+        boolean taken = group.later(() -> {
+            OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
+            send(file, fetches.header(name, file.sizeBytes(), preload.takers(), fetch), preload);
+            transfers.tell((directory, now) -> directory.fetched(now, key));
+        });
+        if (!taken) {
+            file.close();
+            preload.begun().completeExceptionally(new OverlayException(GroupLoop.STOPPED));
+        }
+    }
+
+    /**
+     * Begins the transfer. On the group's event loop.
+     *
+     * @param file null for one that this node still fetches
+     */
+    public void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
+        OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), orders);
+        String key = header.origin().orElseThrow().key();
+        running.put(key, transfer);
+        transfer.completion().whenComplete((result, failure) -> running.remove(key, transfer));
+        transfers.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());
+        preload.begun().complete(transfer);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.banyan.overlay.fetch.cache;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says what a cache entry is, whose file name is a hash of its key. The label is {@code .NAME.label} beside the entry. Its lines are the key
+ * and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
+ */
+final class CacheLabels {
+    static final String SUFFIX = ".label";
+
+    private static final String FORMAT_2 = "format 2";
+
+    /**
+     * The label of an entry.
+     *
+     * @param hasDigests whether the entry was written with chunk digests (format 2), so that their absence is damage
+     */
+    record Label(String key, String name, boolean hasDigests) {}
+
+    private CacheLabels() {}
+
+    static Path of(Path content) {
+        return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
+    }
+
+    static void write(Path content, Label label) throws IOException {
+        List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
+        Path temporary = ContentCache.temporaryFor(content);
+        try {
+            Files.write(temporary, label.hasDigests() ? lines : lines.subList(0, 2));
+            Files.move(temporary, of(content), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static String line(String text) {
+        return text.replaceAll("\\R", " ");
+    }
+
+    /** Empty if the entry has no readable label. */
+    static Optional<Label> read(Path content) {
+        try {
+            List<String> lines = Files.readAllLines(of(content));
+            return lines.size() < 2
+                    ? Optional.empty()
+                    : Optional.of(new Label(lines.get(0), lines.get(1), lines.size() > 2));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

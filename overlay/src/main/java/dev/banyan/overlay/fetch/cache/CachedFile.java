@@ -1,0 +1,117 @@
+package dev.banyan.overlay.fetch.cache;
+
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An open cache entry. Every read is verified, and the entry is evicted when one fails. Blocking; several threads. */
+public final class CachedFile implements SourceContent {
+    private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
+
+    private final Path path;
+    private final FileChannel channel;
+    private final DigestFile digests;
+    private final VerifiedFile verified;
+    private final Consumer<StoreException> evict;
+
+    /** Takes over the channel and the digests. */
+    CachedFile(Path path, FileChannel channel, DigestFile digests, Consumer<StoreException> evict) {
+        this.path = path;
+        this.channel = channel;
+        this.digests = digests;
+        this.evict = evict;
+        this.verified = new VerifiedFile(new Raw(), digests.contentBytes(), digests.chunkBytes(), digests::digest);
+    }
+
+    public VerifiedFile verified() {
+        return verified;
+    }
+
+    /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns whether it did. */
+    public boolean evictAfter(StoreException failure) {
+        if (failure.getCause() instanceof ClosedChannelException) {
+            return false;
+        }
+        evict.accept(failure);
+        return true;
+    }
+
+    /**
+     * Reads the whole content.
+     *
+     * @throws StoreException if it is damaged
+     */
+    public void verify() throws StoreException {
+        try {
+            verified.forEachChunk(chunk -> {});
+        } catch (StoreException e) {
+            evictAfter(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        try {
+            verified.read(position, length, into);
+        } catch (StoreException e) {
+            evictAfter(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public Path path() {
+        return path;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return verified.sizeBytes();
+    }
+
+    @Override
+    public FileTraits traits() {
+        return FileTraits.UNKNOWN;
+    }
+
+    /** Cache entries have no mode or time to update. */
+    @Override
+    public void keep(FileTraits traits) {}
+
+    @Override
+    public void close() {
+        try (digests) {
+            channel.close();
+        } catch (IOException e) {
+            LOG.warn("cannot close {}: {}", path, e.toString());
+        }
+    }
+
+    private final class Raw implements ChunkFile {
+        @Override
+        public void read(long position, int length, ByteBuf into) throws StoreException {
+            try {
+                Positional.read(channel, position, length, into);
+            } catch (IOException e) {
+                throw StoreException.of("read", path, e);
+            }
+        }
+
+        @Override
+        public void close() {
+            CachedFile.this.close();
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package dev.banyan.overlay.fetch.cache;
+
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's cache on disk. An entry is a file named by the hash of its key, with a {@link CacheLabels label} and {@link DigestFile chunk digests}.
+ * The file's access time records its last use; {@link CacheSpace} evicts by it. Blocking; any thread.
+ */
+public final class ContentCache {
+    private static final Logger LOG = LoggerFactory.getLogger(ContentCache.class);
+
+    /** Other files in the directory, such as {@code lost+found}, are not the cache's to evict. */
+    private static final Pattern OWN_FILE = Pattern.compile("[0-9a-f]{64}|\\.[0-9a-f]{64}\\..+");
+
+    /** A complete entry. */
+    public record Kept(Path path, long bytes) {}
+
+    /**
+     * A file with content.
+     *
+     * @param key empty if it is not known
+     * @param name for display; empty if it is not known
+     * @param whole whether the content is complete
+     */
+    public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
+
+    /** The result of verifying an entry. */
+    public enum Check {
+        /** It has its digests. */
+        RIGHT,
+        /** It is damaged. */
+        WRONG,
+        /** It is incomplete, or an earlier release stored it without digests. */
+        UNKNOWN
+    }
+
+    /** A file of the cache. */
+    record StoredFile(Path path, long bytes, FileTime used) {
+        boolean isMetadata() {
+            return path.equals(CacheLabels.of(path)) || path.equals(DigestFile.of(path));
+        }
+    }
+
+    private final Path directory;
+    private final CacheSpace space;
+    /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
+    private final Object replacing = new Object();
+
+    /** @param bytesMax size limit of all content */
+    public ContentCache(Path directory, long bytesMax) {
+        this.directory = directory;
+        this.space = new CacheSpace(this, bytesMax);
+    }
+
+    /** Holds complete and partial content. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Reserves room and evicts. */
+    public CacheSpace space() {
+        return space;
+    }
+
+    /** Creates the directory, for the node's user alone. */
+    void prepare() throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            Files.createDirectories(directory);
+        }
+    }
+
+    /** Where the complete content of a key is, or will be. */
+    public Path path(String key) {
+        return directory.resolve(StoredName.of(key));
+    }
+
+    /** The name of the entry that a file of the cache belongs to. */
+    public static String nameOf(Path file) {
+        String name = String.valueOf(file.getFileName());
+        int end = name.indexOf('.', 1);
+        return name.startsWith(".") && end > 0 ? name.substring(1, end) : name;
+    }
+
+    /** Creates an empty file that counts as a partial file of the entry until it is renamed. */
+    static Path temporaryFor(Path content) throws IOException {
+        return Files.createTempFile(content.toAbsolutePath().getParent(), "." + nameOf(content) + ".", ".new");
+    }
+
+    /** Whether the entry is complete. */
+    public boolean has(String key) {
+        return stat(path(key)).isPresent();
+    }
+
+    /** The entry, if it is complete; it counts as used now. */
+    public Optional<Kept> find(String key) {
+        Optional<StoredFile> file = stat(path(key));
+        if (file.isPresent()) {
+            try {
+                Files.getFileAttributeView(path(key), BasicFileAttributeView.class)
+                        .setTimes(null, FileTime.from(Instant.now()), null);
+            } catch (IOException e) {
+                LOG.debug("cannot record the use of {}", path(key), e);
+            }
+        }
+        return file.map(found -> new Kept(found.path(), found.bytes()));
+    }
+
+    /**
+     * Opens a complete entry. One of an earlier release is read once, for its digests.
+     *
+     * @param evicted runs after the entry was evicted as damaged, now or during a later read
+     * @throws StoreException if it is missing or damaged
+     */
+    public CachedFile open(String key, Runnable evicted) throws StoreException {
+        Path path = path(key);
+        Object identity = identity(path);
+        try {
+            Optional<CacheLabels.Label> label = CacheLabels.read(path);
+            boolean mustHaveDigests =
+                    label.filter(CacheLabels.Label::hasDigests).isPresent();
+            if (!Files.exists(DigestFile.of(path)) && (!mustHaveDigests || key.startsWith(Digests.KEY))) {
+                CacheMigration.addDigests(path, key);
+                label.ifPresent(known -> label(key, known.name()));
+            }
+            return open(path, evicted);
+        } catch (IOException e) {
+            StoreException failure = StoreException.of("open", path, e);
+            if (!(e instanceof ClosedChannelException)) {
+                evict(path, identity, failure, evicted);
+            }
+            throw failure;
+        }
+    }
+
+    private CachedFile open(Path path, Runnable evicted) throws IOException {
+        synchronized (replacing) {
+            Object identity = identity(path);
+            FileChannel channel = FileChannel.open(path);
+            try {
+                DigestFile digests = DigestFile.open(path, channel.size());
+                return new CachedFile(path, channel, digests, failure -> evict(path, identity, failure, evicted));
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+    }
+
+    private static @Nullable Object identity(Path path) {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Several readers can find the same damage; a late one must not evict the copy that has replaced it. */
+    private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
+        if (Files.exists(path) && Objects.equals(identity, identity(path)) && remove(path)) {
+            LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
+            evicted.run();
+        }
+    }
+
+    /** Records what an entry is that is about to be written. */
+    public void label(String key, String name) {
+        try {
+            CacheLabels.write(path(key), new CacheLabels.Label(key, name, true));
+        } catch (IOException e) {
+            LOG.warn("cannot label {}: {}", path(key), e.toString());
+        }
+    }
+
+    /** Stores the chunk digests of content that is about to get its name. */
+    public void seal(String key, VerifiedFile content) throws StoreException {
+        try {
+            DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content::digest);
+        } catch (IOException e) {
+            throw StoreException.of("write", DigestFile.of(path(key)), e);
+        }
+    }
+
+    /** Stores short content, replacing the entry. */
+    public void put(String key, byte[] content) throws IOException {
+        prepare();
+        Path path = path(key);
+        Path part = temporaryFor(path);
+        try {
+            Files.write(part, content);
+            synchronized (replacing) {
+                CacheMigration.addDigests(part, key);
+                Files.move(part, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** All content, complete or not, least recently used first. */
+    public List<Item> items() {
+        return storedFiles().stream()
+                .filter(file -> !file.isMetadata() && !file.path().toString().endsWith(".state"))
+                .map(ContentCache::item)
+                .toList();
+    }
+
+    private static Item item(StoredFile file) {
+        CacheLabels.Label label = CacheLabels.read(file.path()).orElse(new CacheLabels.Label("", "", false));
+        boolean isWhole = !file.path().getFileName().toString().startsWith(".");
+        return new Item(
+                file.path(),
+                label.key(),
+                label.name(),
+                file.bytes(),
+                file.used().toInstant(),
+                isWhole);
+    }
+
+    /** Reads the whole content. Changes nothing. */
+    public Check check(Item item) throws IOException {
+        boolean hasDigests = Files.exists(DigestFile.of(item.path()))
+                || CacheLabels.read(item.path())
+                        .filter(CacheLabels.Label::hasDigests)
+                        .isPresent();
+        if (!item.whole() || (!hasDigests && !item.key().startsWith(Digests.KEY))) {
+            return Check.UNKNOWN;
+        }
+        if (!Files.isReadable(item.path())) {
+            throw new IOException("the file is missing, or this user may not read it");
+        }
+        try {
+            if (item.key().startsWith(Digests.KEY) && !Files.exists(DigestFile.of(item.path()))) {
+                // Digests that another user writes here might be unreadable for the node.
+                CacheMigration.requireDigest(item.path(), item.key());
+                return Check.RIGHT;
+            }
+            CachedFile file = open(item.path(), () -> {});
+            try {
+                file.verified().forEachChunk(chunk -> {});
+                return Check.RIGHT;
+            } finally {
+                file.close();
+            }
+        } catch (StoreException | NoSuchFileException | EOFException e) {
+            return Check.WRONG;
+        }
+    }
+
+    /** Removes content. A running node downloads it again on the next request. Returns whether it is gone. */
+    public boolean remove(Item item) {
+        return remove(item.path());
+    }
+
+    /** Removes a file, and the entry's metadata unless its complete content remains. */
+    boolean remove(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            if (!Files.exists(file.resolveSibling(nameOf(file)))) {
+                Files.deleteIfExists(DigestFile.of(file));
+                Files.deleteIfExists(CacheLabels.of(file));
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot remove {}: {}", file, e.toString());
+            return false;
+        }
+    }
+
+    /** The files of all entries, in no order. */
+    List<Path> files() {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                directory,
+                file -> OWN_FILE.matcher(file.getFileName().toString()).matches())) {
+            files.forEach(found::add);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("cannot list {}: {}", directory, e.toString());
+        }
+        return found;
+    }
+
+    /** The files of all entries, least recently used first. */
+    List<StoredFile> storedFiles() {
+        return files().stream()
+                .flatMap(file -> stat(file).stream())
+                .sorted(Comparator.comparing(StoredFile::used))
+                .toList();
+    }
+
+    /** Empty if there is no regular file. */
+    private static Optional<StoredFile> stat(Path file) {
+        try {
+            BasicFileAttributes attributes =
+                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return attributes.isRegularFile()
+                    ? Optional.of(new StoredFile(file, attributes.size(), attributes.lastAccessTime()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.banyan.overlay.fetch.cache;
+
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/**
+ * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
+ *
+ * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
+ * of each chunk. The file is not synced: damage to it has the effect of damage to the content.
+ */
+final class DigestFile implements Closeable {
+    static final String SUFFIX = ".digests";
+
+    private static final int MAGIC = 0x424e5944;
+    private static final int FORMAT = 1;
+    private static final int HEADER_BYTES = 20;
+
+    private final Path path;
+    private final FileChannel channel;
+    private final int chunkBytes;
+    private final long contentBytes;
+
+    private DigestFile(Path path, FileChannel channel, int chunkBytes, long contentBytes) {
+        this.path = path;
+        this.channel = channel;
+        this.chunkBytes = chunkBytes;
+        this.contentBytes = contentBytes;
+    }
+
+    static Path of(Path content) {
+        return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
+    }
+
+    /** Replaces the digests of an entry atomically. */
+    static void write(Path content, long contentBytes, int chunkBytes, VerifiedFile.ChunkDigests digests)
+            throws IOException {
+        Path temporary = ContentCache.temporaryFor(content);
+        try {
+            try (DataOutputStream out =
+                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(temporary)))) {
+                out.writeInt(MAGIC);
+                out.writeInt(FORMAT);
+                out.writeInt(chunkBytes);
+                out.writeLong(contentBytes);
+                for (int index = 0; (long) index * chunkBytes < contentBytes; index++) {
+                    out.write(digests.of(index));
+                }
+            }
+            Files.move(temporary, of(content), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /**
+     * Opens the digests of an entry.
+     *
+     * @throws IOException if they are missing, malformed, or for content of another length
+     */
+    static DigestFile open(Path content, long contentBytes) throws IOException {
+        Path path = of(content);
+        FileChannel channel = FileChannel.open(path);
+        try {
+            ByteBuf header = Unpooled.wrappedBuffer(new byte[HEADER_BYTES]).clear();
+            Positional.read(channel, 0, HEADER_BYTES, header);
+            boolean isKnown = header.readInt() == MAGIC && header.readInt() == FORMAT;
+            int chunkBytes = header.readInt();
+            if (!isKnown
+                    || chunkBytes < TransferHeader.CHUNK_BYTES_MIN
+                    || chunkBytes > TransferHeader.CHUNK_BYTES_MAX) {
+                throw new StoreException(StoreException.Kind.SOURCE_CHANGED, "the digests in " + path + " are damaged");
+            }
+            long expectedBytes = header.readLong();
+            if (expectedBytes != contentBytes) {
+                throw new StoreException(
+                        StoreException.Kind.SOURCE_CHANGED,
+                        "the cached copy has " + contentBytes + " bytes instead of " + expectedBytes);
+            }
+            return new DigestFile(path, channel, chunkBytes, contentBytes);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    int chunkBytes() {
+        return chunkBytes;
+    }
+
+    long contentBytes() {
+        return contentBytes;
+    }
+
+    byte[] digest(int index) throws StoreException {
+        byte[] digest = new byte[Digests.DIGEST_BYTES];
+        try {
+            Positional.read(
+                    channel,
+                    HEADER_BYTES + (long) index * digest.length,
+                    digest.length,
+                    Unpooled.wrappedBuffer(digest).clear());
+        } catch (IOException e) {
+            throw StoreException.of("read", path, e);
+        }
+        return digest;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,278 @@
+package dev.banyan.overlay.fetch.origin;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.Representation;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.fetch.origin.core.SharingRules;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.NoHttpResponseException;
+
+/** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
+public final class Origin implements AutoCloseable {
+    /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
+    private static final int MATCH_ATTEMPTS = 3;
+
+    /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
+    private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
+
+    private final HttpTransport transport;
+    private final Routes routes;
+    private final SharingRules rules;
+    private final Duration timeout;
+    private final Function<String, Optional<String>> logins;
+
+    /**
+     * Content, and its body if that has been requested.
+     *
+     * @param body from the first byte on; the receiver closes it
+     */
+    public record Opened(OriginContent content, Optional<InputStream> body) {}
+
+    public Origin(
+            HttpTransport transport, Routes routes, HttpSettings settings, Function<String, Optional<String>> logins) {
+        this.transport = transport;
+        this.routes = routes;
+        this.rules = settings.sharing();
+        this.timeout = settings.firstByteTimeout();
+        this.logins = logins;
+    }
+
+    /** A client with these settings. It holds connections until it is closed. */
+    public static Origin of(OriginSettings settings) {
+        return of(settings, host -> Optional.empty());
+    }
+
+    /** As the other. {@code logins} gives {@code user:password} for a host without other credentials, also after a redirect. */
+    public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
+        HttpSettings http = settings.http();
+        return new Origin(new ApacheTransport(http), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
+    }
+
+    /**
+     * Parses a URL as a user types it. {@link URI#getHost} of the result is null if the host has an underscore.
+     *
+     * @throws IllegalArgumentException if it is not an HTTP URL; the message contains no password and no query
+     */
+    public static URI requireUri(String text) {
+        return HttpUrl.parse(text).toUri();
+    }
+
+    /**
+     * The request for a URL.
+     *
+     * @throws IllegalArgumentException if it is not an HTTP URL
+     */
+    public static OriginRequest request(URI uri, FetchOptions options) {
+        return new OriginRequest(HttpUrl.of(uri), options.headers(), options.digest());
+    }
+
+    /** Whether credentials for the first URL may be sent to the second. */
+    public static boolean isSameServer(URI one, URI other) {
+        return HttpUrl.of(one).sharesCredentialsWith(HttpUrl.of(other));
+    }
+
+    /** The value of an {@code Authorization} header for {@code user:password}. */
+    public static String basicAuthorization(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Checks that the origin serves the content to this client now, and identifies it. Content that can be shared is not downloaded; other
+     * content is opened, because only the response that carries it can describe it.
+     *
+     * @throws OriginException if the origin does not serve it
+     */
+    public Opened check(OriginRequest request) throws OriginException {
+        if (request.isConditional()) {
+            return get(request);
+        }
+        Optional<ResponseHead> head = head(request);
+        Optional<Representation> announced = head.map(response -> rules.describe(request, response));
+        // Some servers report 0 because the response to HEAD has no body.
+        boolean hasLength =
+                announced.filter(known -> known.length().orElse(0) > 0).isPresent();
+        if (hasLength && request.isContentAddressed()) {
+            // Registries authorize HEAD like GET, and count only GET against their rate limits.
+            return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
+        }
+        if (hasLength && announced.orElseThrow().restriction().isPresent()) {
+            return keepIfUnshared(get(request));
+        }
+        return probe(request, hasLength ? head : Optional.empty());
+    }
+
+    /** The successful response to HEAD. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
+    private Optional<ResponseHead> head(OriginRequest request) throws OriginException {
+        boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
+        RedirectChain chain =
+                new RedirectChain(transport, routes, request, logins, isShortened ? HEAD_TIMEOUT : timeout);
+        try (OriginAnswer answer = chain.follow("HEAD", Map.of(), routes.toRequested(request.url()))) {
+            if (asksToWait(answer.head())) {
+                throw OriginException.refused(request.url(), answer.head());
+            }
+            return answer.head().isWhole() ? Optional.of(answer.head()) : Optional.empty();
+        } catch (OriginException e) {
+            if (e.getCause() instanceof NoHttpResponseException
+                    || e.getCause() instanceof ClientProtocolException
+                    || (isShortened && e.isTimeout())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
+        OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(head));
+        ResponseHead response = answer.head();
+        // A single byte may be the requested range, sent without saying so.
+        if (response.isWhole() && response.contentLength().orElse(Long.MAX_VALUE) > 1) {
+            return keepIfUnshared(opened(request, answer));
+        }
+        answer.close();
+        Optional<Representation> found = Optional.empty();
+        if (response.status() == ResponseHead.PARTIAL_CONTENT) {
+            found = Optional.of(rules.describe(request, response));
+        } else if (response.status() == ResponseHead.NOT_MODIFIED && head.isPresent()) {
+            found = rules.confirm(request, head.get(), response);
+            if (found.isEmpty()) {
+                return probe(request, Optional.empty());
+            }
+        } else if (asksToWait(response) || (request.isContentAddressed() && isDenialOfRegistry(response.status()))) {
+            throw OriginException.refused(request.url(), response);
+        }
+        return found.filter(known -> known.restriction().isEmpty()).isPresent()
+                ? new Opened(new OriginContent(request, found.get()), Optional.empty())
+                : keepIfUnshared(get(request));
+    }
+
+    private static boolean asksToWait(ResponseHead response) {
+        return response.status() == ResponseHead.TOO_MANY_REQUESTS
+                || (ResponseHead.isTransient(response.status())
+                        && response.header("Retry-After").isPresent());
+    }
+
+    /** Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
+    private static boolean isDenialOfRegistry(int status) {
+        return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
+    }
+
+    private static Opened keepIfUnshared(Opened opened) {
+        if (opened.content().representation().restriction().isPresent()) {
+            return opened;
+        }
+        opened.body().ifPresent(Origin::close);
+        return new Opened(opened.content(), Optional.empty());
+    }
+
+    /** Closes a body that this class has returned, which never fails. */
+    public static void close(InputStream body) {
+        ((HttpTransport.Body) body).close();
+    }
+
+    /**
+     * Downloads the content as the origin serves it now. The result has a body.
+     *
+     * @throws OriginException if the origin does not serve it
+     */
+    public Opened get(OriginRequest request) throws OriginException {
+        OriginAnswer answer = send(request, "GET", Map.of());
+        boolean isRequestedRange = answer.status() == ResponseHead.PARTIAL_CONTENT && request.isConditional();
+        if (!answer.head().isWhole() && !isRequestedRange) {
+            answer.close();
+            throw OriginException.refused(request.url(), answer.head());
+        }
+        return opened(request, answer);
+    }
+
+    private Opened opened(OriginRequest request, OriginAnswer answer) {
+        Representation representation = rules.describe(request, answer.head());
+        InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
+        return new Opened(new OriginContent(request, representation), Optional.of(body));
+    }
+
+    /**
+     * Downloads exactly this content from an offset on.
+     *
+     * @throws OriginException if the origin does not serve it; {@link OriginException#isChanged} if it cannot prove that it serves the same bytes
+     */
+    public InputStream open(OriginContent content, long offset) throws OriginException {
+        OriginRequest request = content.request();
+        Representation expected = content.representation();
+        // Without a length, a part that ends early could not be told from the rest.
+        boolean isProvable = expected.identity().isPresent()
+                && (offset == 0 || expected.length().isPresent());
+        for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
+            OriginAnswer answer = send(request, "GET", SharingRules.resumeHeaders(expected, offset));
+            ResponseHead response = answer.head();
+            boolean hasContent = response.isWhole() || response.status() == ResponseHead.PARTIAL_CONTENT;
+            long first = response.firstByte().orElse(Long.MAX_VALUE);
+            // Only its length shows that a 200 ignores the range, and does not serve it.
+            boolean hasOffset = offset == 0
+                    || !response.isWhole()
+                    || response.contentLength().isPresent();
+            if (hasContent && hasOffset && first <= offset && expected.isSameAs(rules.describe(request, response))) {
+                return skip(request, answer, offset - first);
+            }
+            answer.close();
+            if (!hasContent && response.status() != ResponseHead.RANGE_NOT_SATISFIABLE) {
+                throw OriginException.refused(request.url(), response);
+            }
+        }
+        throw OriginException.changed(request.url());
+    }
+
+    private static InputStream skip(OriginRequest request, OriginAnswer answer, long bytes) throws OriginException {
+        try {
+            InputStream body = answer.resumableBody();
+            body.skipNBytes(bytes);
+            return body;
+        } catch (IOException e) {
+            answer.close();
+            throw e instanceof OriginException known ? known : OriginException.disconnected(request.url(), e);
+        }
+    }
+
+    /**
+     * Sends one request, follows redirects, and returns the response whatever its status.
+     *
+     * @param method GET or HEAD
+     * @throws OriginException if there is no response
+     */
+    public OriginAnswer ask(URI uri, FetchOptions options, String method) throws OriginException {
+        return send(request(uri, options), method, Map.of());
+    }
+
+    /**
+     * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is guarded like a redirect.
+     *
+     * @param naming may be closed
+     */
+    public OriginAnswer askNamedBy(OriginAnswer naming, URI uri, FetchOptions options) throws OriginException {
+        OriginRequest request = request(uri, options);
+        return new RedirectChain(transport, routes, request, logins, timeout)
+                .follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
+    }
+
+    private OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
+        return new RedirectChain(transport, routes, request, logins, timeout)
+                .follow(method, extra, routes.toRequested(request.url()));
+    }
+
+    /** Closes all connections; requests in progress fail. */
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.overlay.fetch.origin;
+
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import java.io.InputStream;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
+public final class OriginAnswer implements AutoCloseable {
+    private final ResponseHead head;
+    private final Routes.Route route;
+    private final HttpTransport.Body body;
+
+    OriginAnswer(ResponseHead head, Routes.Route route, HttpTransport.Body body) {
+        this.head = head;
+        this.route = route;
+        this.body = body;
+    }
+
+    ResponseHead head() {
+        return head;
+    }
+
+    Routes.Route route() {
+        return route;
+    }
+
+    /** The HTTP status. */
+    public int status() {
+        return head.status();
+    }
+
+    /** The URL that answered, after redirects. Can hold secrets. */
+    public URI uri() {
+        return head.url().toUri();
+    }
+
+    /** The first line of a header. */
+    public Optional<String> header(String name) {
+        return head.header(name);
+    }
+
+    /** All lines of a header. */
+    public List<String> headers(String name) {
+        return head.lines(name);
+    }
+
+    /** The length of the body in bytes; empty if the response does not state it. */
+    public OptionalLong contentLength() {
+        return head.contentLength();
+    }
+
+    /** How long the origin asks clients to wait. */
+    public Optional<Duration> retryAfter() {
+        return head.retryAfter(Instant.now());
+    }
+
+    /**
+     * The body. Closing it closes the response. A read fails with an {@link OriginException} if the connection breaks before the end of the
+     * body, or after {@code banyan.origin.first-byte-timeout} without data.
+     */
+    public InputStream body() {
+        return body;
+    }
+
+    /** The body of a download that can be resumed, so that a stalled connection is given up sooner. */
+    InputStream resumableBody() {
+        body.resumable();
+        return body;
+    }
+
+    /** Releases the connection, without reading the rest of a long body. */
+    @Override
+    public void close() {
+        body.close();
+    }
+}

@@ -1,0 +1,165 @@
+package dev.banyan.overlay.fetch.origin;
+
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The CAs that origins are verified against: those of the JVM, of the operating system, and of {@code banyan.origin.ca-file}. The files are
+ * read again when they change. Blocking; any thread.
+ */
+final class OriginTrust {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginTrust.class);
+
+    /** Debian and Alpine, Red Hat, SUSE. A bundled Java runtime does not see the CAs that an administrator installs there. */
+    private static final List<Path> SYSTEM_BUNDLES = List.of(
+            Path.of("/etc/ssl/certs/ca-certificates.crt"),
+            Path.of("/etc/pki/tls/certs/ca-bundle.crt"),
+            Path.of("/etc/ssl/ca-bundle.pem"));
+
+    private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+    private static final int FILE_BYTES_MAX = 8 << 20;
+
+    private final HttpSettings settings;
+    private List<Long> loadedTimes = List.of();
+    private @Nullable SSLContext loaded;
+
+    OriginTrust(HttpSettings settings) {
+        this.settings = settings;
+    }
+
+    /** @throws OriginException if the CA file cannot be used */
+    synchronized SSLContext context() throws OriginException {
+        List<Long> times = Stream.of(SYSTEM_BUNDLES, settings.caFile().stream().toList(), settings.caDirectories())
+                .flatMap(List::stream)
+                .map(path -> path.toFile().lastModified())
+                .toList();
+        SSLContext context = loaded;
+        if (context == null || !times.equals(loadedTimes)) {
+            context = load();
+            loaded = context;
+            loadedTimes = times;
+        }
+        return context;
+    }
+
+    private SSLContext load() throws OriginException {
+        Set<Certificate> trusted = new LinkedHashSet<>();
+        if (settings.caFile().isPresent()) {
+            trusted.addAll(readRequired(settings.caFile().get()));
+        }
+        try {
+            // An explicit trust store restricts trust, so the system's CAs must not widen it.
+            if (System.getProperty("javax.net.ssl.trustStore") == null) {
+                SYSTEM_BUNDLES.forEach(bundle -> trusted.addAll(readOptional(bundle)));
+            }
+            for (Path directory : settings.caDirectories()) {
+                String[] names = directory.toFile().list();
+                Stream.of(names == null ? new String[0] : names)
+                        .forEach(name -> trusted.addAll(readOptional(directory.resolve(name))));
+            }
+            for (TrustManager manager : trustManagers(null)) {
+                if (manager instanceof X509TrustManager x509) {
+                    trusted.addAll(List.of(x509.getAcceptedIssuers()));
+                }
+            }
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate certificate : trusted) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keyManagers(), trustManagers(store), null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);
+        }
+    }
+
+    /** The client certificate that {@code javax.net.ssl.keyStore} names, which only the JVM's default context reads by itself. */
+    private static KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
+        File file = new File(System.getProperty("javax.net.ssl.keyStore", ""));
+        if (!file.isFile()) {
+            return new KeyManager[0];
+        }
+        char[] password =
+                System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(KeyStore.getInstance(file, password), password);
+        return factory.getKeyManagers();
+    }
+
+    private static TrustManager[] trustManagers(@Nullable KeyStore store) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+
+    private static List<Certificate> readRequired(Path file) throws OriginException {
+        try {
+            return read(file);
+        } catch (IOException | CertificateException e) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT,
+                    "cannot read CA certificates from " + file + " (banyan.origin.ca-file or SSL_CERT_FILE): "
+                            + (e instanceof IOException ? e : "it holds no valid PEM or DER certificate"),
+                    e);
+        }
+    }
+
+    private static List<Certificate> readOptional(Path file) {
+        try {
+            return Files.isRegularFile(file) ? read(file) : List.of();
+        } catch (IOException | CertificateException e) {
+            LOG.debug("skipping CA certificates in {}", file, e);
+            return List.of();
+        }
+    }
+
+    /** Bundles contain comments, keys and certificates that Java rejects; these are skipped if another certificate is usable. */
+    private static List<Certificate> read(Path file) throws IOException, CertificateException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        List<Certificate> certificates = new ArrayList<>();
+        // Without its zero bytes, UTF-16 as Windows saves it reads as ASCII.
+        Matcher block = PEM.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        while (block.find()) {
+            try {
+                certificates.add(factory.generateCertificate(
+                        new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1))));
+            } catch (CertificateException e) {
+                LOG.debug("skipping a certificate in {}", file, e);
+            }
+        }
+        return certificates.isEmpty()
+                ? List.of(factory.generateCertificate(new ByteArrayInputStream(bytes)))
+                : certificates;
+    }
+}

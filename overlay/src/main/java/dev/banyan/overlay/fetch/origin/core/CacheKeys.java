@@ -1,0 +1,43 @@
+package dev.banyan.overlay.fetch.origin.core;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so queries and
+ * request headers enter them only as hashes.
+ *
+ * <p>For a URL without query, redirect or variant the key is the one that earlier releases compute, so they share such content with this one.
+ */
+public final class CacheKeys {
+    /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */
+    private static final int CHARS_MAX = 400;
+
+    private CacheKeys() {}
+
+    static String of(Representation.ByValidator identity, long length) {
+        return bounded(identity.address() + " " + length + " "
+                + identity.validator().text() + (identity.variant().isEmpty() ? "" : " variant " + identity.variant()));
+    }
+
+    static String bounded(String key) {
+        return key.length() <= CHARS_MAX ? key : key.substring(0, CHARS_MAX) + " " + hash(key.substring(CHARS_MAX));
+    }
+
+    /** Whether {@link #bounded} may have shortened the key. */
+    static boolean isShortened(String key) {
+        return key.length() > CHARS_MAX;
+    }
+
+    /** The SHA-256 of a text, in hexadecimal. */
+    public static String hash(String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform must have SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.banyan.overlay.group.survey;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.PlaceReason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The last change of a node's place as a message, and back: other versions may know other causes, so these are words there. */
+final class Explanation {
+    /** Longer details of a loss are cut. */
+    private static final int DETAIL_MAX = 500;
+
+    private Explanation() {}
+
+    /** @param last a change of parent with its reason, or the loss of one; anything else counts as none */
+    static SurveyMail.Explained of(Optional<OverlayEvent> last) {
+        return new SurveyMail.Explained(last.flatMap(Explanation::change));
+    }
+
+    private static Optional<SurveyMail.Change> change(OverlayEvent event) {
+        if (event instanceof OverlayEvent.ParentChanged e) {
+            return Optional.of(new SurveyMail.Change(
+                    e.at().toEpochMilli(),
+                    false,
+                    e.from(),
+                    e.to(),
+                    e.cause(),
+                    e.repair(),
+                    "",
+                    e.rtt().toNanos(),
+                    e.delayToRoot().toNanos(),
+                    e.detached().toNanos(),
+                    e.reason().map(Explanation::reason)));
+        } else if (event instanceof OverlayEvent.Orphaned e) {
+            String detail =
+                    e.detail().substring(0, Math.min(DETAIL_MAX, e.detail().length()));
+            return Optional.of(new SurveyMail.Change(
+                    e.at().toEpochMilli(),
+                    true,
+                    Optional.of(e.lostParent()),
+                    Optional.empty(),
+                    e.cause(),
+                    true,
+                    detail,
+                    0,
+                    0,
+                    0,
+                    Optional.empty()));
+        }
+        return Optional.empty();
+    }
+
+    private static SurveyMail.Reason reason(PlaceReason reason) {
+        return new SurveyMail.Reason(
+                reason.basis(),
+                reason.other(),
+                reason.cost().toNanos(),
+                reason.turnedDown().stream()
+                        .map(o -> new SurveyMail.Option(
+                                o.member(),
+                                o.verdict(),
+                                o.rtt().toNanos(),
+                                o.delayToRoot().toNanos(),
+                                o.cost().toNanos()))
+                        .toList());
+    }
+
+    /** What was told as the event that it was. */
+    static Optional<OverlayEvent> event(SurveyMail.Explained explained) {
+        return explained.last().map(Explanation::event);
+    }
+
+    private static OverlayEvent event(SurveyMail.Change change) {
+        Instant at = Instant.ofEpochMilli(change.atMillis());
+        if (change.lost()) {
+            return new OverlayEvent.Orphaned(at, change.from().orElse(""), change.cause(), change.detail());
+        }
+        return new OverlayEvent.ParentChanged(
+                at,
+                change.from(),
+                change.to(),
+                change.cause(),
+                change.repair(),
+                Duration.ofNanos(change.rttNanos()),
+                Duration.ofNanos(change.delayNanos()),
+                Duration.ofNanos(change.detachedNanos()),
+                change.reason().map(Explanation::reason));
+    }
+
+    private static PlaceReason reason(SurveyMail.Reason reason) {
+        List<PlaceReason.Option> turnedDown = reason.turnedDown().stream()
+                .map(o -> new PlaceReason.Option(
+                        o.member(),
+                        o.verdict(),
+                        Duration.ofNanos(o.rttNanos()),
+                        Duration.ofNanos(o.delayNanos()),
+                        Duration.ofNanos(o.costNanos())))
+                .toList();
+        return new PlaceReason(reason.basis(), reason.other(), Duration.ofNanos(reason.costNanos()), turnedDown);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.topic.Addressees;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The members that questions and messages may be for. Any thread.
+ *
+ * @param self the name of this member
+ * @param members the names of all members that this one knows now
+ */
+record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements Addressees {
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
+        if (namesAndLabels.isEmpty()) {
+            return List.of();
+        }
+        Collection<String> known = members.get();
+        for (String name : namesAndLabels) {
+            if (name.indexOf('=') < 0 && !known.contains(name)) {
+                throw new OverlayException("no member is called " + name + "; 'banyan members' prints who there is");
+            }
+        }
+        return labels.named(namesAndLabels);
+    }
+
+    @Override
+    public boolean isThisMember(String nameOrLabel) {
+        return self.equals(nameOrLabel) || labels.isOwn(nameOrLabel);
+    }
+}

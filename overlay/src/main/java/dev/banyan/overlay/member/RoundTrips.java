@@ -1,0 +1,66 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.latency.Coordinate;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * How far the members of a group are from this node: as it has measured, else as their coordinates predict. It asks for those when somebody
+ * wants to know, so that they cost nothing meanwhile. Any thread.
+ */
+final class RoundTrips {
+    private static final String TOPIC = QuestionDesk.RESERVED + "coordinate";
+    private static final Duration AT_MOST = Duration.ofSeconds(1);
+
+    private final Questions<String, Coordinate> coordinates;
+    private final Supplier<GroupLoop> loop;
+
+    /** @param loop of the present life of the group at this node */
+    RoundTrips(QuestionDesk desk, Supplier<GroupLoop> loop) {
+        this.coordinates = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
+        this.loop = loop;
+        coordinates.answerLater(question -> loop.get().askTree(Attachment::coordinate));
+    }
+
+    /**
+     * By the names of the members; without this node and those of which it cannot tell.
+     *
+     * @return fails with an {@link OverlayException} if this node has left the group
+     */
+    CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
+        try {
+            return coordinates
+                    .ask("", AT_MOST)
+                    .thenCompose(answers -> loop.get().askTree(tree -> to(members, answers, tree)));
+        } catch (OverlayException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    private static SortedMap<String, RoundTrip> to(
+            List<NodeId> members, GatheredAnswers<Coordinate> answers, Attachment tree) {
+        SortedMap<String, RoundTrip> all = new TreeMap<>();
+        for (NodeId member : members) {
+            OptionalLong measured = tree.measuredRttNanos(member);
+            Coordinate theirs = answers.byMember().get(member.name());
+            OptionalLong nanos = measured.isPresent() || theirs == null ? measured : tree.predictedRttNanos(theirs);
+            nanos.ifPresent(time -> all.put(member.name(), new RoundTrip(Duration.ofNanos(time), measured.isEmpty())));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,91 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.release.core.ReleaseClock;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.Tables;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * Issues the clock readings that order releases, rollbacks and single files. For a directory it first asks the recipients for the latest reading they know, so a command
+ * comes after every earlier one even if this node has just started or its wall clock is behind. Any thread.
+ */
+public final class ReleaseStamps {
+    private static final String TOPIC = Tables.RESERVED + "release-clock";
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final Questions<String, Long> questions;
+    private final ToLongFunction<String> applied;
+    private final ReleaseClock clock = new ReleaseClock();
+    private volatile boolean knowsOffers;
+
+    /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
+    public ReleaseStamps(QuestionDesk desk, ToLongFunction<String> applied) {
+        this.questions = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
+        this.applied = applied;
+        questions.answer(this::latest);
+    }
+
+    private long latest(String name) {
+        observe(applied.applyAsLong(name));
+        synchronized (clock) {
+            return clock.latestMillis();
+        }
+    }
+
+    /** A transfer with this reading was announced. Does not block. */
+    public void observe(long millis) {
+        synchronized (clock) {
+            clock.observe(millis, System.currentTimeMillis());
+        }
+    }
+
+    /** Whether a tree neighbour is connected and has announced what is on offer. */
+    public void knowsOffers(boolean knows) {
+        knowsOffers = knows;
+    }
+
+    /**
+     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. Does not block.
+     *
+     * @return 0 while this node cannot know those, so that the send is not mistaken for an earlier one
+     */
+    public long nextForFile() {
+        synchronized (clock) {
+            return knowsOffers ? clock.next(System.currentTimeMillis()) : 0;
+        }
+    }
+
+    /**
+     * The reading for a release or rollback that begins now. Blocks until the recipients have answered, for a few seconds at most.
+     *
+     * @param recipients names of members; empty for all
+     * @throws OverlayException if this node has left the group
+     */
+    public long next(String name, List<String> recipients) {
+        observe(applied.applyAsLong(name));
+        try {
+            ask(name, recipients);
+        } catch (OverlayException e) {
+            // A recipient is not in the group yet, or there are too many to name.
+            ask(name, List.of());
+        }
+        synchronized (clock) {
+            return clock.next(System.currentTimeMillis());
+        }
+    }
+
+    private void ask(String name, List<String> members) {
+        questions
+                .ask(name, TIMEOUT, members)
+                .toCompletableFuture()
+                .join()
+                .byMember()
+                .values()
+                .forEach(this::observe);
+    }
+}

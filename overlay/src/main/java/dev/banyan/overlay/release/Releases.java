@@ -1,0 +1,252 @@
+package dev.banyan.overlay.release;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.group.GroupSession;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.RollbackPlan;
+import dev.banyan.overlay.release.core.RollbackRefusedException;
+import dev.banyan.overlay.release.core.Survey;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.transfers.OutgoingTransfer;
+import dev.banyan.overlay.transfers.TransferFactory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists the versions of directories that the members have, and starts rollbacks. Any thread. */
+public final class Releases {
+    private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
+    private static final String TOPIC = Tables.RESERVED + "releases";
+    private static final Duration WITHIN = Duration.ofSeconds(2);
+    /** Length of a version in an answer, without the names of its directory, transfer and source. */
+    private static final int VERSION_BYTES = 440;
+    /** Members that one note lists. */
+    private static final int LISTED_MAX = 20;
+
+    private final Questions<String, List<HeldVersion>> questions;
+    private final int answerBytesMax;
+    private final Supplier<GroupSession> life;
+    private final UnaryOperator<List<String>> resolver;
+    private final ReleaseStamps stamps;
+    private final VersionSupply supply;
+
+    /**
+     * Answers the other members from now on.
+     *
+     * @param answerBytesMax longest answer
+     * @param resolver turns names, labels and selectors into names of members
+     */
+    public Releases(
+            QuestionDesk desk, int answerBytesMax, Supplier<GroupSession> life, UnaryOperator<List<String>> resolver) {
+        this.questions =
+                desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
+        this.answerBytesMax = answerBytesMax;
+        this.life = life;
+        this.resolver = resolver;
+        this.stamps = new ReleaseStamps(desk, this::appliedMillis);
+        this.supply = new VersionSupply(desk, life);
+        questions.answer(this::held);
+    }
+
+    public ReleaseStamps stamps() {
+        return stamps;
+    }
+
+    public VersionSupply supply() {
+        return supply;
+    }
+
+    private Optional<Path> receiveDirectory() {
+        return life.get().loop().transfers().receiveDirectory();
+    }
+
+    private long appliedMillis(String name) {
+        Optional<Path> in = receiveDirectory();
+        try {
+            return in.isEmpty()
+                    ? 0
+                    : life.get().host().transfers().directories().appliedMillis(in.get(), name);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("{} has no readable versions of {}", in, name, e);
+            return 0;
+        }
+    }
+
+    /** @param directory name, or nothing for all */
+    private List<HeldVersion> held(String directory) {
+        Optional<Path> in = receiveDirectory();
+        if (in.isEmpty()) {
+            return List.of();
+        }
+        try {
+            return fitting(HeldVersion.in(in.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
+        } catch (IOException e) {
+            throw new OverlayException("cannot read the versions in " + in.get() + ": " + e, e);
+        }
+    }
+
+    /** Current versions first, then the newest. */
+    private List<HeldVersion> fitting(List<HeldVersion> all) {
+        List<HeldVersion> ordered = new ArrayList<>(all);
+        ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
+                .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder()));
+        int bytes = 0;
+        int count = 0;
+        for (HeldVersion version : ordered) {
+            String names = version.name() + version.transfer() + version.source();
+            bytes += VERSION_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
+            count += bytes <= answerBytesMax ? 1 : 0;
+        }
+        if (count < ordered.size()) {
+            LOG.warn("only {} of the {} versions of directories here fit into an answer", count, ordered.size());
+        }
+        return ordered.subList(0, count);
+    }
+
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
+        return questions.ask(directory.orElse(""), WITHIN).thenApply(answers -> {
+            SortedMap<String, Survey> surveys = new TreeMap<>();
+            SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
+            answers.byMember().forEach((member, held) -> {
+                List<ReleaseVersion> versions = new ArrayList<>();
+                for (HeldVersion one : held) {
+                    Survey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
+                    versions.add(
+                            told(one, survey.of(member), named(held, one.name()).indexOf(one)));
+                }
+                byMember.put(member, List.copyOf(versions));
+            });
+            return new GatheredAnswers<>(byMember, answers.without(), answers.silent());
+        });
+    }
+
+    private static List<HeldVersion> named(List<HeldVersion> held, String name) {
+        return held.stream().filter(version -> version.name().equals(name)).toList();
+    }
+
+    private static Survey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
+        SortedMap<String, History> histories = new TreeMap<>();
+        List<String> older = new ArrayList<>();
+        answers.byMember().forEach((member, held) -> {
+            histories.put(member, HeldVersion.historyOf(named(held, name)));
+            if (held.stream().anyMatch(version -> version.content() == null)) {
+                older.add(member);
+            }
+        });
+        return new Survey(histories, older);
+    }
+
+    /** @param index of the version in the history */
+    private static ReleaseVersion told(HeldVersion held, History history, int index) {
+        Version version = history.versions().get(index);
+        Optional<VersionId> before = held.present()
+                ? history.predecessor()
+                : version.replaced().map(id -> history.find(id).map(Version::id).orElse(id));
+        return new ReleaseVersion(
+                held.name(),
+                version.id().text(),
+                held.present(),
+                before.map(VersionId::text).orElse(""),
+                held.transfer(),
+                held.source(),
+                held.bytes(),
+                held.names(),
+                held.owners(),
+                Instant.ofEpochMilli(held.sinceMillis()));
+    }
+
+    public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
+        return questions
+                .ask(directory, WITHIN)
+                .thenApplyAsync(answers -> rollback(directory, version, options, answers), Callbacks.POOL);
+    }
+
+    private Transfer rollback(
+            String directory,
+            Optional<String> version,
+            SendOptions options,
+            GatheredAnswers<List<HeldVersion>> answers) {
+        if (options.rehearsal()) {
+            throw new OverlayException(
+                    "a rollback has no dry run; 'banyan releases " + directory + "' lists the versions");
+        }
+        List<String> selection = resolver.apply(options.receivers());
+        RollbackPlan plan;
+        try {
+            plan = RollbackPlan.of(directory, survey(answers, directory), selection, version);
+        } catch (RollbackRefusedException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+        List<String> silent = answers.silent().stream()
+                .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
+                .toList();
+        List<String> notes = new ArrayList<>();
+        note(notes, "the version was chosen without an answer from ", silent);
+        note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
+        note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());
+        OutgoingTransfer transfer = life.get().sender().rollBack(directory, plan, selection, options);
+        transfer.note(List.copyOf(notes));
+        return transfer;
+    }
+
+    /**
+     * Applies a rollback of this node, which does not receive its own transfers. Does not block.
+     *
+     * @param result is told this node's state, and again when its hook has ended; must not block
+     */
+    public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
+        Path directory = receiveDirectory().orElse(null);
+        if (directory == null) {
+            result.accept(new MemberState.Failed(TransferFactory.NO_DIRECTORY));
+            return;
+        }
+        GroupHost host = life.get().host();
+        ReceiveCompletion arrival = new ReceiveCompletion(host.hooks(), rollback);
+        supply.obtain(rollback, directory)
+                .thenCompose(ready -> host.transfers().<MemberState>onDisk(() -> {
+                    host.transfers().directories().reportingTo(arrival).rollBack(directory, rollback);
+                    return new MemberState.Verified();
+                }))
+                .exceptionally(failure -> new MemberState.Failed(String.valueOf(
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.reported(next))));
+    }
+
+    private static void note(List<String> notes, String text, List<String> members) {
+        if (!members.isEmpty()) {
+            int more = members.size() - LISTED_MAX;
+            notes.add(text
+                    + String.join(", ", members.subList(0, Math.min(members.size(), LISTED_MAX)))
+                    + (more > 0 ? " and " + more + " more" : ""));
+        }
+    }
+}

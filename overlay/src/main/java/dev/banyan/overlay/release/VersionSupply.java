@@ -1,0 +1,157 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.group.GroupSession;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.transfers.TransferFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the version of a rollback to a member that lacks it, such as one that has just joined. The member asks a holder, which sends it a
+ * {@link Release#supply}. The rollback itself then activates the version, so its order and its sender's right to start hooks apply. Any thread.
+ */
+public final class VersionSupply {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
+    private static final String TOPIC = Tables.RESERVED + "release-supply";
+    /** For a holder to answer, and then for its transfer to be announced. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Between attempts. A member that has just joined may not know the holder yet, or the holder not know it. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final int ATTEMPTS_MAX = 10;
+
+    /** Asks a holder to send a version of a directory to a member. */
+    public record Request(String member, String name, String manifest, String content) {
+        VersionId version() {
+            return new VersionId(manifest, content);
+        }
+    }
+
+    /** A supply that this member has asked for. */
+    private record Awaited(CompletableFuture<Boolean> started, CompletableFuture<Void> ended) {}
+
+    private final Questions<Request, Boolean> questions;
+    private final Supplier<GroupSession> life;
+    /** By file name; at most one for each rollback that this node takes part in. */
+    private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+
+    public VersionSupply(QuestionDesk desk, Supplier<GroupSession> life) {
+        this.questions = desk.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
+        this.life = life;
+        questions.answer(this::send);
+    }
+
+    private boolean send(Request request) {
+        GroupSession now = life.get();
+        Optional<Path> directory = now.loop().transfers().receiveDirectory();
+        try {
+            Optional<SentDirectory> stored = directory.isEmpty()
+                    ? Optional.empty()
+                    : now.host().transfers().directories().supply(directory.get(), request.name(), request.version());
+            if (stored.isPresent()) {
+                String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
+                Transfer transfer = now.sender().supply(fileName, stored.get(), request.member());
+                // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
+                transfer.completion().thenRun(() -> transfer.cancel("finished"));
+            }
+            return stored.isPresent();
+        } catch (IOException e) {
+            throw new OverlayException("cannot send a version of " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Completes when this member has the version of a rollback, is not meant to get it, or no holder has delivered it. Never fails. */
+    public CompletableFuture<Void> obtain(TransferHeader rollback, Path directory) {
+        Release release = rollback.release().orElseThrow();
+        if (release.rollbackTarget().isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RollbackTarget target = release.rollbackTarget().get();
+        String self = life.get().host().self().name();
+        List<String> holders = new ArrayList<>(target.holders());
+        holders.remove(self);
+        Collections.rotate(holders, self.hashCode());
+        Request request = new Request(self, rollback.fileName(), release.version(), target.content());
+        return obtain(rollback, directory, request, holders, 0).exceptionally(failure -> {
+            // The rollback runs into the same fault, and reports it.
+            LOG.debug("cannot download the version of {}", rollback.id(), failure);
+            return null;
+        });
+    }
+
+    private CompletableFuture<Void> obtain(
+            TransferHeader rollback, Path directory, Request request, List<String> holders, int attempt) {
+        if (holders.isEmpty() || attempt == ATTEMPTS_MAX) {
+            return CompletableFuture.completedFuture(null);
+        }
+        TransferFactory transfers = life.get().host().transfers();
+        return transfers
+                .onDisk(() -> transfers.directories().needsSupply(directory, rollback, request.member()))
+                .thenCompose(isNeeded -> isNeeded
+                        ? new CompletableFuture<String>()
+                                .completeOnTimeout(
+                                        holders.get(attempt % holders.size()),
+                                        attempt == 0 ? 0 : RETRY_DELAY.toMillis(),
+                                        TimeUnit.MILLISECONDS)
+                                .thenCompose(holder -> download(request, holder))
+                                .thenCompose(ended -> obtain(rollback, directory, request, holders, attempt + 1))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** Completes when the attempt is over, with or without success. */
+    private CompletableFuture<Void> download(Request request, String holder) {
+        String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
+        Awaited supply = new Awaited(new CompletableFuture<>(), new CompletableFuture<>());
+        Awaited earlier = awaited.putIfAbsent(fileName, supply);
+        if (earlier != null) {
+            return earlier.ended();
+        }
+        LOG.info("downloading version {} of {} from {}", request.version().shortText(), request.name(), holder);
+        CompletableFuture.completedFuture(List.of(holder))
+                .thenCompose(to -> questions.ask(request, TIMEOUT, to))
+                .handle((answers, failure) ->
+                        failure == null && answers.byMember().containsValue(true))
+                .thenAccept(isSent -> supply.started()
+                        .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS));
+        supply.started().thenAccept(isStarted -> {
+            if (!isStarted) {
+                end(fileName, supply);
+            }
+        });
+        return supply.ended();
+    }
+
+    private void end(String fileName, Awaited supply) {
+        awaited.remove(fileName, supply);
+        supply.ended().complete(null);
+    }
+
+    /** A supply for this member was announced. Returns what to call when it has ended; empty if the member does not wait for it. */
+    public Optional<Runnable> accept(TransferHeader header) {
+        return Optional.ofNullable(awaited.get(header.fileName()))
+                .filter(supply -> supply.started().complete(true))
+                .map(supply -> () -> end(header.fileName(), supply));
+    }
+}

@@ -1,0 +1,250 @@
+package dev.banyan.overlay.transfers;
+
+import dev.banyan.overlay.MemberProgress;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.GroupCommand;
+import dev.banyan.overlay.release.Rollback;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** A file on its way, as its sender sees it. The group's loop brings the news; any thread may look. */
+public final class OutgoingTransfer implements Transfer {
+    private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
+
+    private final TransferHeader header;
+    /** How large the file is, or how much of a stream has come. */
+    private final LongSupplier fileBytes;
+
+    private final LongSupplier nanoClock;
+    private final Consumer<GroupCommand> group;
+    private final long startedNanos;
+    private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
+    private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
+    private volatile TransferProgress progress;
+    private volatile long bytesSent;
+    private volatile @Nullable TransferOutcome latest;
+    private volatile Optional<Rollback> rollback = Optional.empty();
+    /** In a rollback, how far this node itself is. */
+    private MemberState ownState = new MemberState.Receiving(0);
+
+    private volatile List<String> notes = List.of();
+    private volatile long endNanos = Long.MAX_VALUE;
+    private volatile String endReason = "";
+
+    public OutgoingTransfer(TransferHeader header, LongSupplier nanoClock, Consumer<GroupCommand> group) {
+        this(header, header::fileBytes, nanoClock, group);
+    }
+
+    /** @param fileBytes how much of a stream has come; any thread */
+    public OutgoingTransfer(
+            TransferHeader header, LongSupplier fileBytes, LongSupplier nanoClock, Consumer<GroupCommand> group) {
+        this.header = header;
+        this.fileBytes = fileBytes;
+        this.nanoClock = nanoClock;
+        this.group = group;
+        this.startedNanos = nanoClock.getAsLong();
+        this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
+    }
+
+    TransferHeader header() {
+        return header;
+    }
+
+    @Override
+    public String id() {
+        return header.id().toString();
+    }
+
+    @Override
+    public List<String> notes() {
+        return notes;
+    }
+
+    public void note(List<String> sentences) {
+        notes = sentences;
+    }
+
+    @Override
+    public TransferProgress progressNow() {
+        return progress;
+    }
+
+    @Override
+    public List<MemberProgress> unfinished(int atMost) {
+        TransferOutcome outcome = latest;
+        return outcome == null
+                ? List.of()
+                : outcome.unverified().stream()
+                        .filter(entry -> !entry.state().isFinal())
+                        .map(entry -> new MemberProgress(entry.node().name(), RecipientResults.verifiedBytes(entry)))
+                        .sorted(Comparator.comparingLong(MemberProgress::verifiedBytes)
+                                .thenComparing(MemberProgress::member))
+                        .limit(atMost)
+                        .toList();
+    }
+
+    @Override
+    public Duration elapsed() {
+        return Duration.ofNanos(Math.min(endNanos, nanoClock.getAsLong()) - startedNanos);
+    }
+
+    @Override
+    public Source<TransferProgress, NotUsed> progress() {
+        return Source.tick(Duration.ZERO, PROGRESS_EVERY, NotUsed.getInstance())
+                .mapMaterializedValue(cancellable -> NotUsed.getInstance())
+                .map(tick -> progress)
+                .statefulMapConcat(Changes::new)
+                .takeWhile(p -> !p.done(), true);
+    }
+
+    /** Lets through what differs from the one before. */
+    private static final class Changes
+            implements org.apache.pekko.japi.function.Function<TransferProgress, Iterable<TransferProgress>> {
+        private static final long serialVersionUID = 1;
+
+        @SuppressWarnings("serial")
+        private List<TransferProgress> last = List.of();
+
+        @Override
+        public Iterable<TransferProgress> apply(TransferProgress now) {
+            if (last.equals(List.of(now))) {
+                return List.of();
+            }
+            last = List.of(now);
+            return last;
+        }
+    }
+
+    @Override
+    public CompletionStage<TransferResult> completion() {
+        return completion;
+    }
+
+    @Override
+    public void limit(long bitsPerSecond) {
+        long limit = SendOptions.requireLimit(bitsPerSecond);
+        group.accept(new GroupCommand.ChangeTransfers((directory, now) -> directory.limit(now, header.id(), limit)));
+    }
+
+    @Override
+    public void cancel(String reason) {
+        group.accept(new GroupCommand.ChangeTransfers((directory, now) -> directory.end(now, header.id(), reason)));
+    }
+
+    /** Why it is over; empty while it is not. */
+    String endReason() {
+        return endReason;
+    }
+
+    /** Whether nothing will change any more. */
+    boolean isDone() {
+        return result.isDone();
+    }
+
+    void sent(long bytes) {
+        bytesSent = bytes;
+        TransferProgress p = progress;
+        progress = new TransferProgress(
+                fileBytes.getAsLong(),
+                p.members(),
+                p.verified(),
+                p.failed(),
+                p.verifiedBytes(),
+                bytes,
+                p.done(),
+                p.hooks());
+    }
+
+    /** Call before the transfer begins. */
+    void isRollback(Rollback what) {
+        rollback = Optional.of(what);
+    }
+
+    /** Whether this is a rollback that applies to this node too. */
+    boolean includesSelf() {
+        return rollback.filter(Rollback::includesSelf).isPresent();
+    }
+
+    @Override
+    public Optional<String> rollbackVersion() {
+        return rollback.map(what -> what.plan().version().text());
+    }
+
+    /** This node's own part in a rollback has advanced. Returns the last results of the others, to be passed to {@link #update} again. */
+    synchronized Optional<TransferOutcome> ownState(MemberState state) {
+        ownState = state;
+        return Optional.ofNullable(latest);
+    }
+
+    /** The results as they are shown to the user. */
+    synchronized TransferOutcome counted(TransferOutcome others) {
+        return rollback.map(what -> what.results(others, ownState)).orElse(others);
+    }
+
+    /** More is known of the receivers; what comes after the result changes nothing here. */
+    synchronized void update(TransferOutcome others) {
+        if (result.isDone()) {
+            return;
+        }
+        latest = others;
+        TransferOutcome outcome = counted(others);
+        progress = RecipientResults.progress(fileBytes.getAsLong(), outcome, bytesSent);
+        if (outcome.sourceFailure().isPresent()) {
+            fail(outcome.sourceFailure().get());
+        } else if (outcome.complete()) {
+            complete(outcome, "finished");
+        }
+    }
+
+    /** The transfer has ended. If only this node's own part in a rollback is left, that is still awaited. */
+    synchronized void ended(TransferOutcome outcome, String reason) {
+        if (!result.isDone() && !outcome.complete()) {
+            progress = over(progress);
+            complete(counted(outcome), reason);
+        }
+    }
+
+    private static TransferProgress over(TransferProgress p) {
+        return new TransferProgress(
+                p.fileBytes(),
+                p.members(),
+                p.verified(),
+                p.failed(),
+                p.verifiedBytes(),
+                p.bytesSent(),
+                true,
+                p.hooks());
+    }
+
+    void fail(String reason) {
+        endNanos = nanoClock.getAsLong();
+        endReason = reason;
+        progress = over(progress);
+        result.completeExceptionally(
+                new OverlayException("sending " + header.fileName() + " (" + header.id() + ") failed: " + reason));
+    }
+
+    private void complete(TransferOutcome outcome, String reason) {
+        endNanos = nanoClock.getAsLong();
+        endReason = reason;
+        result.complete(new TransferResult(
+                id(), fileBytes.getAsLong(), elapsed(), bytesSent, RecipientResults.results(outcome, reason)));
+    }
+}

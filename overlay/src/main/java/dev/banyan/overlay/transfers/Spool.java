@@ -1,0 +1,210 @@
+package dev.banyan.overlay.transfers;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StreamedFile;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.membership.ControlSystem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.StreamLimitReachedException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes what applications send as streams. Each is written to a file, so that members can take again what they have missed, and leaves as soon as
+ * there is a chunk of it. What has ended before is sent like any file. The file has no name, so nothing is left of it however this process ends.
+ */
+final class Spool {
+    /** So much must have come before anything leaves. Smaller chunks would serve slower streams, and cost more on long ones. */
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
+
+    private final SpoolSettings settings;
+    private final long bytesMax;
+    private final int chunkBytes;
+
+    /** Begins transfers; on the thread of the stream. */
+    interface Sender {
+        /** A chunk is there, and the end is not known. */
+        OutgoingTransfer begin(StreamedFile stream);
+
+        /** All of it is there. */
+        OutgoingTransfer begin(SourceFile whole);
+    }
+
+    /** @param chunkBytesMax largest chunk that this node sends */
+    Spool(SpoolSettings settings, int chunkBytesMax) {
+        this.settings = settings;
+        this.bytesMax = Math.min(settings.bytesMax(), TRANSFER_BYTES_MAX);
+        this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
+    }
+
+    /** Most bytes of a stream. */
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Size of the chunks in which a stream leaves. */
+    int chunkBytes() {
+        return chunkBytes;
+    }
+
+    /**
+     * Takes all of the content, as fast as the disk.
+     *
+     * @param name for messages
+     * @param system runs the stream
+     * @return completes when all of it has come; fails with an {@link OverlayException} that says why it has not
+     */
+    CompletionStage<OutgoingTransfer> take(
+            String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
+        FileChannel file;
+        try {
+            file = file(name);
+        } catch (OverlayException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        Upload upload = new Upload(name, new StreamedFile(Path.of(name), file, chunkBytes), sender);
+        return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
+                .via(upload.ending.flow())
+                .runWith(
+                        Sink.<Upload, ByteString>fold(upload, Upload::write)
+                                .withAttributes(ActorAttributes.dispatcher(
+                                        ActorAttributes.IODispatcher().dispatcher())),
+                        system.system())
+                .handle((written, failure) ->
+                        failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
+                .thenCompose(sent -> sent);
+    }
+
+    /**
+     * An empty file that nobody else can read.
+     *
+     * @param name of what is sent, for messages
+     * @throws OverlayException if there can be none
+     */
+    FileChannel file(String name) {
+        try {
+            Path path = settings.directory().isPresent()
+                    ? Files.createTempFile(settings.directory().get(), "banyan-", ".spool")
+                    : Files.createTempFile("banyan-", ".spool");
+            return FileChannel.open(
+                    path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            throw cannot(name, "no file can be created for it (banyan.bulk.spool.directory): " + e, e);
+        }
+    }
+
+    /** One stream, from its first byte to its end. */
+    private final class Upload {
+        private final String name;
+        private final StreamedFile file;
+        private final Sender sender;
+        /** Ends the stream when its transfer has ended. */
+        private final SharedKillSwitch ending;
+
+        private @Nullable OutgoingTransfer transfer;
+        /** Why no transfer could begin. */
+        private @Nullable OverlayException refusal;
+
+        Upload(String name, StreamedFile file, Sender sender) {
+            this.name = name;
+            this.file = file;
+            this.sender = sender;
+            this.ending = KillSwitches.shared(name);
+        }
+
+        Upload write(ByteString bytes) throws IOException {
+            for (ByteBuffer part : bytes.getByteBuffers()) {
+                file.append(part);
+            }
+            if (transfer == null && file.hasChunk()) {
+                OutgoingTransfer begun = begin();
+                transfer = begun;
+                begun.completion().whenComplete((result, failure) -> ending.shutdown());
+            }
+            return this;
+        }
+
+        private OutgoingTransfer begin() {
+            try {
+                return sender.begin(file);
+            } catch (OverlayException e) {
+                refusal = e;
+                throw e;
+            }
+        }
+
+        OutgoingTransfer end() {
+            OutgoingTransfer begun = transfer;
+            if (begun == null) {
+                return sender.begin(file.whole());
+            }
+            if (begun.isDone()) {
+                throw endedBefore(begun, null);
+            }
+            file.end();
+            return begun;
+        }
+
+        private OverlayException endedBefore(OutgoingTransfer begun, @Nullable Throwable failure) {
+            return cannot(name, "its transfer has ended before the stream: " + begun.endReason(), failure);
+        }
+
+        /** @return fails with what the sender is to know */
+        CompletionStage<OutgoingTransfer> fail(Throwable failure) {
+            OutgoingTransfer begun = transfer;
+            String reason = reason(failure);
+            if (begun == null) {
+                close(failure);
+                return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
+            }
+            // Asked first: the failure itself ends the transfer, on another thread and maybe at once.
+            boolean transferRan = file.isOpen() && !begun.isDone();
+            file.fail(reason);
+            if (transferRan) {
+                return CompletableFuture.failedStage(cannot(name, reason, failure));
+            }
+            // A transfer closes its file a moment before it says why it has ended.
+            return begun.completion().handle((result, ended) -> {
+                throw endedBefore(begun, failure);
+            });
+        }
+
+        private void close(Throwable failure) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+
+    private String reason(Throwable failure) {
+        Throwable root = ClassUtil.getRootCause(failure);
+        if (!(root instanceof StreamLimitReachedException)) {
+            return "its stream failed: " + (root instanceof OverlayException ? root.getMessage() : root);
+        }
+        return bytesMax == settings.bytesMax()
+                ? "it is longer than " + bytesMax + " bytes (banyan.bulk.spool.limit)"
+                : "it is longer than " + bytesMax + " bytes, the most that a transfer can have: split it";
+    }
+
+    private static OverlayException cannot(String name, String why, @Nullable Throwable cause) {
+        return new OverlayException("cannot send " + name + ": " + why, cause);
+    }
+}

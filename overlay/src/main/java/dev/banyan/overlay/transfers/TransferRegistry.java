@@ -1,0 +1,270 @@
+package dev.banyan.overlay.transfers;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.SlowReceiver;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.bulk.TransferSnapshot;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.group.events.EventHub;
+import dev.banyan.overlay.group.events.Journal;
+import dev.banyan.overlay.group.events.SlowReceivers;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the API shows of one group: statuses of transfers, files that arrived, events of the tree. Any thread. */
+public final class TransferRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferRegistry.class);
+
+    private static final String NOT_BACK = "an error interrupted it at this node, and nobody offered it afterwards";
+
+    private final int endedMax;
+    private final Journal journal;
+    private final SlowReceivers slow;
+    private final Map<TransferId, TransferEntry> entries = new LinkedHashMap<>();
+    /** Those of others that a fault has interrupted and that have not begun again. */
+    private final Set<TransferId> interrupted = new LinkedHashSet<>();
+
+    private final OutcomeCounter ends = new OutcomeCounter();
+    private final TransferActivity pace;
+    private final TransferTraces traces;
+    private final EventHub<OverlayEvent> events;
+    private final EventHub<ReceivedFile> received;
+    private final List<Consumer<ReceivedFile>> fileListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<TransferStatus>> endListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<OverlayEvent>> eventListeners = new CopyOnWriteArrayList<>();
+
+    /** @param nanoClock monotonic time */
+    public TransferRegistry(String self, String group, GroupSettings settings, LongSupplier nanoClock) {
+        int eventBuffer = settings.eventBuffer();
+        this.pace = new TransferActivity(nanoClock);
+        this.traces = new TransferTraces(self, group);
+        this.endedMax = settings.directory().endedMax();
+        this.journal = new Journal(settings.journalSize());
+        this.slow = new SlowReceivers(self, settings.slowNames());
+        this.events = new EventHub<>(eventBuffer, count -> new OverlayEvent.Missed(Instant.now(), count), n -> {});
+        this.received = new EventHub<>(
+                eventBuffer,
+                null,
+                n -> LOG.warn("a consumer of received files of group {} has missed {}: it is too slow", group, n));
+    }
+
+    /** This node's parts in the traces of transfers. */
+    public TransferTraces traces() {
+        return traces;
+    }
+
+    public EventHub<OverlayEvent> events() {
+        return events;
+    }
+
+    /** Something happened to this node's place: kept, and handed to whoever listens. */
+    public synchronized void happened(OverlayEvent event) {
+        journal.add(event);
+        slow.happened(event);
+        events.publish(event);
+        eventListeners.forEach(listener -> listener.accept(event));
+    }
+
+    public void onEvent(Consumer<OverlayEvent> listener) {
+        eventListeners.add(listener);
+    }
+
+    public synchronized List<OverlayEvent> journal() {
+        return journal.events();
+    }
+
+    public synchronized List<SlowReceiver> slowReceivers() {
+        return slow.all();
+    }
+
+    public EventHub<ReceivedFile> received() {
+        return received;
+    }
+
+    public void onReceived(Consumer<ReceivedFile> listener) {
+        fileListeners.add(listener);
+    }
+
+    /** Calls with each transfer once it is known how it ended at this node, on some thread; must not block. */
+    public void onTransferEnd(Consumer<TransferStatus> listener) {
+        endListeners.add(listener);
+    }
+
+    public synchronized List<TransferStatus> transfers() {
+        return entries.values().stream().map(TransferEntry::status).toList();
+    }
+
+    /** Empty if the transfer is not listed here. */
+    public synchronized Optional<TransferStatus> transfer(TransferId id) {
+        return Optional.ofNullable(entries.get(id)).map(TransferEntry::status);
+    }
+
+    /** How far each receiver is, as the source knows; none at other nodes. */
+    public synchronized List<RecipientStatus> receivers(TransferId id) {
+        return Optional.ofNullable(entries.get(id))
+                .map(TransferEntry::receivers)
+                .orElse(List.of());
+    }
+
+    /** How the transfers ended whose end is known, since this node joined the group. */
+    public synchronized OutcomeCounter.Counts transferEnds() {
+        return ends.counts();
+    }
+
+    /** Whether the transfers advance. */
+    public synchronized TransferActivity.Figures transferPace() {
+        return pace.figures();
+    }
+
+    /** This node takes part in a transfer, perhaps again. */
+    synchronized void started(TransferHeader header, boolean source, Optional<Path> directory) {
+        interrupted.remove(header.id());
+        TransferEntry known = entries.get(header.id());
+        if (known != null && known.source() && !source) {
+            // This node sent it before a fault, and passes on what others still have of it.
+            return;
+        }
+        entries.put(header.id(), TransferEntry.begun(header, source, directory));
+        pace.begun(header.id());
+        forgetEnded();
+    }
+
+    private void forgetEnded() {
+        long ended = entries.values().stream().filter(TransferEntry::isOver).count();
+        var oldestFirst = entries.values().iterator();
+        while (ended > endedMax && oldestFirst.hasNext()) {
+            if (oldestFirst.next().isOver()) {
+                oldestFirst.remove();
+                ended--;
+            }
+        }
+    }
+
+    synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
+        change(id, entry -> entry.with(snapshot));
+        traces.advanced(id, snapshot);
+    }
+
+    synchronized void limited(TransferId id, long bitsPerSecond) {
+        change(id, entry -> entry.withLimit(bitsPerSecond));
+    }
+
+    /** @param unchanged whether this node had the content under that name before */
+    synchronized void stateChanged(TransferId id, MemberState state, boolean unchanged) {
+        TransferEntry entry = entries.get(id);
+        if (state instanceof MemberState.Verified verified) {
+            // The hook may end after the transfer.
+            verified.hook().ifPresent(run -> change(id, same -> same.with(run)));
+        }
+        if (entry == null || entry.isOver()) {
+            return;
+        }
+        if (state instanceof MemberState.Failed failed) {
+            change(id, same -> same.failed(failed.reason()));
+        } else if (state instanceof MemberState.Verified && !entry.source()) {
+            change(id, TransferEntry::completed);
+            if (entry.state() != TransferStatus.State.COMPLETE) {
+                entry.directory().ifPresent(directory -> arrived(entry, directory, unchanged));
+            }
+        }
+    }
+
+    /** The file was received earlier and is no longer as it came, so the application is not told of it again. */
+    synchronized void receivedEarlier(TransferId id) {
+        change(id, entry -> entry.isOver() ? entry : entry.completed());
+    }
+
+    /** More is known of the receivers of a transfer of this node. */
+    synchronized void results(TransferId id, TransferOutcome known) {
+        pace.heard(id);
+        change(id, entry -> {
+            TransferEntry next = entry.with(known);
+            return known.complete() && entry.state() == TransferStatus.State.SENDING ? next.completed() : next;
+        });
+    }
+
+    synchronized void ended(TransferId id, String reason) {
+        change(id, entry -> entry.over(reason));
+    }
+
+    /**
+     * A fault has ended the group at this node. What the node sends ends with that; files of others may begin again when it is back. Those
+     * that an earlier fault interrupted and that have not are over, so that they do not gather here.
+     *
+     * @param reason why what the node sends ends
+     */
+    public synchronized void interrupted(String reason) {
+        interruptionOver();
+        for (TransferEntry entry : List.copyOf(entries.values())) {
+            if (entry.source()) {
+                ended(entry.header().id(), reason);
+            } else if (!entry.isOver()) {
+                interrupted.add(entry.header().id());
+            }
+        }
+    }
+
+    /** Whatever was interrupted and has not begun again is over. */
+    public synchronized void interruptionOver() {
+        List.copyOf(interrupted).forEach(id -> ended(id, NOT_BACK));
+        interrupted.clear();
+    }
+
+    private void change(TransferId id, UnaryOperator<TransferEntry> how) {
+        TransferEntry before = entries.get(id);
+        if (before == null) {
+            return;
+        }
+        TransferEntry after = how.apply(before);
+        entries.put(id, after);
+        pace.changed(before, after);
+        if (before.outcome().isEmpty() && after.outcome().isPresent()) {
+            ends.count(after.source(), after.outcome().get());
+            TransferStatus status = after.status();
+            traces.ended(id, status);
+            endListeners.forEach(listener -> listener.accept(status));
+        }
+        if (after.isOver()) {
+            traces.forget(id);
+        }
+    }
+
+    private void arrived(TransferEntry entry, Path directory, boolean unchanged) {
+        TransferHeader header = entry.header();
+        ReceivedFile file = new ReceivedFile(
+                header.id().toString(),
+                header.id().source(),
+                directory.resolve(header.fileName()),
+                entry.fileBytes(),
+                header.release().isPresent());
+        received.publish(file);
+        if (!unchanged) {
+            fileListeners.forEach(listener -> listener.accept(file));
+        }
+    }
+
+    public void close() {
+        synchronized (this) {
+            entries.forEach((id, entry) -> traces.ended(id, entry.status()));
+        }
+        events.close();
+        received.close();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.banyan.overlay.fetch.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import dev.banyan.overlay.FetchOptions;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server on loopback with a certificate of a private CA. */
+class OriginTlsTest {
+    private static X509Bundle authority;
+    private static HttpsServer server;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start() throws Exception {
+        authority = authority();
+        X509Bundle certificate = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=files")
+                .addSanDnsName("files.test")
+                .buildIssuedBy(authority);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
+        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
+        server.start();
+    }
+
+    private static X509Bundle authority() throws Exception {
+        return new CertificateBuilder()
+                .ecp256()
+                .subject("CN=company")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.stop(0);
+    }
+
+    private static Origin origin(String section, Map<String, String> environment) {
+        return TestSettings.origin(section, environment, host -> List.of(InetAddress.getLoopbackAddress()));
+    }
+
+    private static int status(Origin origin, String host) throws OriginException {
+        String url = "https://" + host + ":" + server.getAddress().getPort();
+        try (OriginAnswer answer = origin.ask(Origin.requireUri(url), FetchOptions.defaults(), "GET")) {
+            return answer.status();
+        }
+    }
+
+    @Test
+    void anUntrustedCertificateNamesTheSettingAndIsNoOutage() {
+        try (Origin origin =
+                origin("", Map.of("SSL_CERT_FILE", directory.resolve("gone.pem").toString()))) {
+            assertThatThrownBy(() -> status(origin, "files.test"))
+                    .hasMessageContainingAll("is not trusted", "banyan.origin.ca-file")
+                    .isInstanceOfSatisfying(
+                            OriginException.class, e -> assertThat(e.isOutage()).isFalse());
+        }
+    }
+
+    @Test
+    void aPrivateCaIsTrustedOnlyForTheNamesInTheCertificate() throws Exception {
+        String bundle = "\uFEFF# company\r\n" + authority.getCertificatePEM();
+        Path file = Files.writeString(directory.resolve("ca.pem"), bundle, StandardCharsets.UTF_16LE);
+        try (Origin origin = origin("", Map.of("SSL_CERT_FILE", file.toString()))) {
+            assertThat(status(origin, "files.test")).isEqualTo(204);
+            assertThatThrownBy(() -> status(origin, "other.test")).hasMessageContaining("not valid for that name");
+        }
+    }
+
+    @Test
+    void theCaFileIsReadAgainWhenItChanges() throws Exception {
+        Path file = directory.resolve("ca.pem");
+        try (Origin origin = origin("ca-file = \"" + file + "\"", Map.of())) {
+            assertThatThrownBy(() -> status(origin, "files.test")).hasMessageContaining("cannot read CA certificates");
+            Files.setLastModifiedTime(
+                    Files.writeString(file, authority().getCertificatePEM()), FileTime.fromMillis(1000));
+            assertThatThrownBy(() -> status(origin, "files.test")).hasMessageContaining("is not trusted");
+            Files.writeString(file, authority.getCertificatePEM());
+            assertThat(status(origin, "files.test")).isEqualTo(204);
+        }
+    }
+}

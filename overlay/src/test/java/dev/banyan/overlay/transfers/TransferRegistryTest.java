@@ -1,0 +1,258 @@
+package dev.banyan.overlay.transfers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.HookResult;
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TransferStatus.Outcome;
+import dev.banyan.overlay.TransferStatus.State;
+import dev.banyan.overlay.bulk.TransferSnapshot;
+import dev.banyan.overlay.bulk.coordinator.ResultEntry;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferStats;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class TransferRegistryTest {
+    private static final NodeId SOURCE = new NodeId("a", 17, "127.0.0.1:1");
+    private static final TransferHeader HEADER = new TransferHeader(
+            new TransferId("a", 17, 1), SOURCE, "file", 1 << 20, FileTraits.UNKNOWN, TransferHeader.CHUNK_BYTES_MIN, 1);
+
+    private long nanos;
+    private final TransferRegistry view =
+            new TransferRegistry("b", "g", GroupSettings.from(Section.at(ConfigFactory.load(), "banyan")), () -> nanos);
+
+    private static TransferSnapshot verified(long bytes) {
+        TransferStats stats = new TransferStats(0, 400, 30, 0, 2, 0, 0, 0, 0);
+        return new TransferSnapshot(
+                new MemberState.Receiving(bytes),
+                1 << 20,
+                false,
+                bytes,
+                3,
+                50,
+                0,
+                70,
+                0,
+                Map.of(),
+                stats,
+                0,
+                4,
+                0,
+                Duration.ZERO);
+    }
+
+    @Test
+    void theStatusOfATransferHasWhatWasCountedOfIt() {
+        view.started(HEADER, false, Optional.empty());
+        view.snapshot(HEADER.id(), verified(300));
+
+        assertThat(view.transfers())
+                .singleElement()
+                .returns(400L, TransferStatus::bytesReceived)
+                .returns(30L, TransferStatus::duplicateBytes)
+                .returns(2L, TransferStatus::rejectedChunks)
+                .returns(70L, TransferStatus::bytesSent);
+    }
+
+    @Test
+    void tellsForHowLongATransferHasNotAdvancedAndWhatAllBrought() {
+        assertThat(view.transferPace()).isEqualTo(new TransferActivity.Figures(Duration.ZERO, 0, 0, 0));
+        nanos = 10;
+        view.started(HEADER, false, Optional.empty());
+        nanos = 15;
+        view.snapshot(HEADER.id(), verified(300));
+        nanos = 22;
+        view.snapshot(HEADER.id(), verified(300));
+        assertThat(view.transferPace()).isEqualTo(new TransferActivity.Figures(Duration.ofNanos(7), 400, 30, 2));
+
+        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
+        assertThat(view.transferPace().idle()).isZero();
+
+        view.started(HEADER, false, Optional.empty());
+        view.snapshot(HEADER.id(), verified(300));
+        assertThat(view.transferPace().receivedBytes())
+                .as("with what came again after an error")
+                .isEqualTo(800);
+    }
+
+    @Test
+    void aTransferAdvancesAtItsSourceWhenThereIsNewsOfAReceiver() {
+        view.started(HEADER, true, Optional.empty());
+        nanos = 5;
+        view.results(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
+        nanos = 8;
+        view.snapshot(HEADER.id(), verified(0));
+        assertThat(view.transferPace().idle()).isEqualTo(Duration.ofNanos(3));
+    }
+
+    @Test
+    void aSourceTellsHowFarItsReceiversAre() {
+        view.started(HEADER, true, Optional.empty());
+        view.results(HEADER.id(), outcome(false, List.of("b"), receiving("c", 1 << 19)));
+
+        assertThat(only().outcome()).isEmpty();
+        assertThat(only().receivers())
+                .hasValueSatisfying(receivers -> assertThat(receivers)
+                        .returns(2, TransferProgress::members)
+                        .returns(1, TransferProgress::verified)
+                        .returns((1L << 20) + (1 << 19), TransferProgress::verifiedBytes));
+        assertThat(view.receivers(HEADER.id()))
+                .containsExactly(
+                        new RecipientStatus("b", RecipientStatus.State.VERIFIED, 1 << 20, ""),
+                        new RecipientStatus("c", RecipientStatus.State.RECEIVING, 1 << 19, ""));
+    }
+
+    @Test
+    void howATransferEndedAtItsSourceStaysToldAfterItsEnd() {
+        assertThat(ended(outcome(true, List.of("b", "c")))).isEqualTo(Outcome.COMPLETE);
+        assertThat(ended(outcome(true, List.of("b"), gone("c")))).isEqualTo(Outcome.PARTIAL);
+        assertThat(ended(outcome(true, List.of()))).isEqualTo(Outcome.NOBODY);
+        assertThat(ended(outcome(false, List.of("b"), receiving("c", 7)))).isEqualTo(Outcome.CANCELLED);
+        assertThat(only().detail()).isEqualTo("the end");
+        assertThat(view.receivers(HEADER.id()).get(1))
+                .returns(RecipientStatus.State.CANCELLED, RecipientStatus::state)
+                .returns(7L, RecipientStatus::verifiedBytes);
+        assertThat(view.transferEnds().sent())
+                .containsEntry(Outcome.COMPLETE, 1L)
+                .containsEntry(Outcome.CANCELLED, 1L)
+                .containsEntry(Outcome.FAILED, 0L);
+    }
+
+    private Outcome ended(TransferOutcome known) {
+        view.started(HEADER, true, Optional.empty());
+        view.results(HEADER.id(), known);
+        view.ended(HEADER.id(), "the end");
+        return only().outcome().orElseThrow();
+    }
+
+    @Test
+    void aMemberThatComesLateHasNotFailedWhileItIsAtIt() {
+        view.started(HEADER, true, Optional.empty());
+        view.results(HEADER.id(), outcome(true, List.of("b")));
+        view.results(HEADER.id(), outcome(false, List.of("b"), receiving("late", 1)));
+
+        assertThat(only().outcome()).contains(Outcome.COMPLETE);
+        assertThat(only().receivers()).map(TransferProgress::members).contains(2);
+    }
+
+    @Test
+    void aReceiverTellsWhetherItHasTheFileAfterTheEnd() {
+        List<TransferStatus> ends = new ArrayList<>();
+        view.onTransferEnd(ends::add);
+
+        view.started(HEADER, false, Optional.empty());
+        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
+        view.ended(HEADER.id(), "finished");
+        assertThat(only())
+                .returns(State.ENDED, TransferStatus::state)
+                .returns(Optional.of(Outcome.COMPLETE), TransferStatus::outcome)
+                .returns(1L << 20, TransferStatus::verifiedBytes);
+
+        view.started(HEADER, false, Optional.empty());
+        view.ended(HEADER.id(), "cancelled by an operator at a");
+        assertThat(only())
+                .returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome)
+                .returns("cancelled by an operator at a", TransferStatus::detail);
+
+        view.started(HEADER, false, Optional.empty());
+        view.stateChanged(HEADER.id(), new MemberState.Failed("no space"), false);
+        view.ended(HEADER.id(), "finished");
+        assertThat(only())
+                .returns(Optional.of(Outcome.FAILED), TransferStatus::outcome)
+                .returns("no space", TransferStatus::detail);
+        assertThat(ends)
+                .extracting(TransferStatus::outcome)
+                .containsExactly(
+                        Optional.of(Outcome.COMPLETE), Optional.of(Outcome.CANCELLED), Optional.of(Outcome.FAILED));
+    }
+
+    @Test
+    void aFaultEndsWhatThisNodeSends() {
+        view.started(HEADER, true, Optional.empty());
+
+        view.interrupted("send it again");
+        view.started(HEADER, false, Optional.empty());
+
+        assertThat(only())
+                .as("though others still pass it on")
+                .returns(State.ENDED, TransferStatus::state)
+                .returns("send it again", TransferStatus::detail);
+    }
+
+    @Test
+    void theHookOfThisNodeIsToldThoughTheTransferIsOver() {
+        view.started(HEADER, false, Optional.empty());
+        view.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)), false);
+        view.ended(HEADER.id(), "finished");
+        view.stateChanged(
+                HEADER.id(),
+                new MemberState.Verified(Optional.of(HookRun.ended(3, List.of("no such service")))),
+                false);
+
+        assertThat(only().hook())
+                .hasValue(new HookResult(HookResult.State.FAILED, OptionalInt.of(3), List.of("no such service")));
+        assertThat(only().outcome()).hasValue(Outcome.COMPLETE);
+    }
+
+    @Test
+    void aFileOfOthersMayBeginAgainAfterAFault() {
+        view.started(HEADER, false, Optional.empty());
+
+        view.interrupted("");
+        assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
+        view.started(HEADER, false, Optional.empty());
+        view.interruptionOver();
+        assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
+
+        view.interrupted("");
+        view.interruptionOver();
+        assertThat(only()).returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome);
+    }
+
+    private TransferStatus only() {
+        return view.transfers().get(0);
+    }
+
+    private static TransferOutcome outcome(boolean complete, List<String> verified, ResultEntry... others) {
+        return new TransferOutcome(
+                HEADER.id(),
+                verified.size() + others.length,
+                verified.size(),
+                complete,
+                verified.stream().map(TransferRegistryTest::node).toList(),
+                List.of(others),
+                List.of(),
+                Optional.empty(),
+                new TreeMap<>(),
+                new TreeMap<>());
+    }
+
+    private static ResultEntry receiving(String name, long bytes) {
+        return new ResultEntry(node(name), 1, new MemberState.Receiving(bytes));
+    }
+
+    private static ResultEntry gone(String name) {
+        return new ResultEntry(node(name), 0, new MemberState.Gone());
+    }
+
+    private static NodeId node(String name) {
+        return new NodeId(name, 1, "127.0.0.1:2");
+    }
+}
