@@ -1,7 +1,7 @@
-# Alerts for Prometheus: name this file under rule_files in prometheus.yml. Every alert says in "action" what to do.
-# Load them at the server that sees all nodes, each under its own instance label.
-# BanyanNodeDown expects the nodes in a job with the name banyan. Severity "critical" means that something does not work now; "warning", that
-# it is about to, or works badly.
+# Prometheus alerting rules. List this file under rule_files in prometheus.yml, on a server that scrapes all nodes, each
+# with its own instance label. BanyanNodeDown expects the job name "banyan".
+# The annotation "action" of each alert describes the remedy. Severity "critical" means that something is broken now;
+# "warning" means that it is degraded or about to break.
 groups:
   - name: banyan
     rules:
@@ -10,40 +10,43 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'Node {{ $labels.instance }} does not answer'
+          summary: 'Node {{ $labels.instance }} is not responding'
           action: >-
-            See on its host whether the process runs, and read the end of its log. If it does not, start it again: it goes on with its
-            unfinished files. The other nodes do without it meanwhile.
+            Check whether the process is running, and read the end of its log. If it has stopped, restart it; it resumes
+            its partial files. The other nodes continue without it.
 
       - alert: BanyanNodeDetached
         expr: banyan_tree_attached == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Node {{ $labels.instance }} has no place in the tree and receives nothing'
+          summary: 'Node {{ $labels.instance }} is detached from the tree and receives no data'
           action: >-
-            Run "banyan status" and "banyan journal" there: they say what the node waits for and which parents it lost. Check that it reaches
-            the link ports of the others (banyan.link.port), and they its own.
+            Run "banyan status" and "banyan journal" on the node to see what it is waiting for and which parents it
+            lost. Check that the link port (banyan.link.port) is reachable in both directions.
 
       - alert: BanyanOutOfCluster
         expr: banyan_cluster_joined == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Node {{ $labels.instance }} is no member of its cluster'
+          summary: 'Node {{ $labels.instance }} is not a member of its cluster'
           action: >-
-            Run "banyan status" there: it says what the node waits for. Check that its seeds run and that it reaches their control ports.
+            Run "banyan status" on the node to see what it is waiting for. Check that its seeds are running and that it
+            can reach their control ports.
 
       - alert: BanyanMembersUnreachable
         expr: max by (job) (banyan_cluster_members_unreachable) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} members of a cluster do not answer the others'
+          summary: '{{ $value }} nodes of a cluster are unreachable'
           action: >-
-            Run "banyan status" at any node: it names them. Start those that have died, and look for a broken network between the others.
+            Run "banyan status" on any node to list them. Restart those that have crashed, and check the network to the
+            others.
 
-      # The root counts all others. An application whose node is in several groups needs a rule for each of them.
+      # The root's subtree contains all other members. An embedded node that is in several groups needs one rule per
+      # group.
       - alert: BanyanGroupInParts
         expr: >-
           count by (job, cluster, group) (banyan_node_info)
@@ -52,86 +55,88 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Group {{ $labels.group }} has more than one tree, so what one member sends does not reach all'
+          summary: 'Group {{ $labels.group }} is split into several trees, so transfers and messages do not reach all members'
           action: >-
-            Run "banyan tree" at several nodes: those with another root are cut off. Check the network between the parts, and that all nodes
-            name the same seeds.
+            Run "banyan tree" on several nodes; those with a different root are partitioned. Check the network between
+            the partitions, and that all nodes have the same seeds.
 
       - alert: BanyanTransferStuck
         expr: banyan_transfer_idle_seconds > 300
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'A file at {{ $labels.instance }} has not got on for {{ $value | humanizeDuration }}'
+          summary: 'A transfer on {{ $labels.instance }} has made no progress for {{ $value | humanizeDuration }}'
           action: >-
-            Run "banyan transfers" there, and "banyan transfers show ID" at the node that sends the file: it names the members that lack it.
-            Look at their disks and links. "banyan transfers cancel ID" ends the transfer for all.
+            Run "banyan transfers" on the node, then "banyan transfers show ID" on the source to list the members that
+            lack the file. Check their disks and links. "banyan transfers cancel ID" cancels the transfer on all
+            members.
 
       - alert: BanyanTransfersFail
         expr: sum by (job, instance, role) (increase(banyan_transfers_ended_total{outcome=~"failed|partial"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Files have not arrived everywhere, as {{ $labels.instance }} tells as their {{ $labels.role }}'
+          summary: 'Transfers have failed on {{ $labels.instance }} (role: {{ $labels.role }})'
           action: >-
-            Run "banyan transfers" there: it gives the reason. Mend it, mostly a full disk or a member that has gone, and send the file again:
-            members that have it take nothing twice.
+            Run "banyan transfers" on the node to see the reason, usually a full disk or a member that is gone. Fix it
+            and send the file again; members that already have it receive no data.
 
       - alert: BanyanDamagedData
         expr: increase(banyan_transfer_rejected_chunks_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Node {{ $labels.instance }} got damaged pieces of files and fetched them again'
+          summary: 'Node {{ $labels.instance }} received corrupt chunks and requested them again'
           action: >-
-            No file is wrong by that. If one member sends several such pieces, the node closes the link to it, and its log names it: check the
-            memory and the disk there.
+            No file is corrupted. If one peer sends several corrupt chunks, the node closes the link and logs the name
+            of that peer. Check the memory and disk of the peer.
 
       - alert: BanyanSlowSubscribers
         expr: increase(banyan_demotions_total[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Receivers below {{ $labels.instance }} were too slow for a topic and missed messages'
+          summary: 'Subscribers on or below {{ $labels.instance }} were too slow for a topic and missed messages'
           action: >-
-            Run "banyan status" there: it names the receivers and topics. Make these subscribers quicker, or give them more room with
+            Run "banyan status" on the node to list the subscribers and topics. Speed up these subscribers, or raise
             banyan.topic.subscriber-buffer.
 
       - alert: BanyanTopicsRefused
         expr: increase(banyan_stream_refusals_total[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Node {{ $labels.instance }} has no room for more topics, publishers or subscriptions'
+          summary: 'Node {{ $labels.instance }} has reached a limit on topics, publishers or subscriptions'
           action: >-
-            Run "banyan journal" there: it names the setting below banyan.live that is too low. Raise it at all nodes, or close publishers
-            that nobody needs.
+            Run "banyan journal" on the node to see which setting below banyan.live is too low. Raise it on all nodes,
+            or close unused publishers.
 
       - alert: BanyanLinkSlow
         expr: banyan_tree_parent_rtt_seconds > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Node {{ $labels.instance }} waits {{ $value | humanizeDuration }} for an answer of its parent'
+          summary: 'The round-trip time from {{ $labels.instance }} to its parent is {{ $value | humanizeDuration }}'
           action: >-
-            Something fills the network between them, or one of the two hosts is overloaded. Look at both, and bound what files may take with
-            "banyan limits --up RATE".
+            The network between the two hosts is congested, or one of them is overloaded. Check both, and limit the
+            bandwidth of transfers with "banyan limits --up RATE".
 
       - alert: BanyanProtocolErrors
         expr: increase(banyan_link_protocol_errors_total[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Node {{ $labels.instance }} closed links because of what came over them'
+          summary: 'Node {{ $labels.instance }} closed links because of protocol errors'
           action: >-
-            The log of the node names the other end and the fault. Compare the versions with "banyan status --json", upgrade the older node,
-            and report the line if both are the newest.
+            The log of the node names the peer and the error. Compare their versions with "banyan status --json" and
+            upgrade the older node. If both are current, report the log line as a bug.
 
       - alert: BanyanCertificatesRefused
         expr: increase(banyan_link_distrusted_total[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'TLS fails between {{ $labels.instance }} and others'
+          summary: 'TLS handshakes with {{ $labels.instance }} are failing'
           action: >-
-            The log of the node names the address and the reason. Give the node there a certificate of the cluster's authority with its own
-            name. If it is none of yours, close the port to it.
+            The log of the node gives the address of the peer and the reason. If the peer is one of your nodes, issue it
+            a certificate with its node name from the CA of the cluster. Otherwise, block it in the firewall.
 
-      # A short-lived certificate counts only in the last fifth of its lifetime: issuers renew it when a third is left.
+      # A short-lived certificate alerts only in the last fifth of its lifetime, because issuers renew it when a third
+      # is left.
       - alert: BanyanCertificateEnds
         expr: >-
           banyan_certificate_end_timestamp_seconds - time() < 14 * 86400
@@ -139,20 +144,20 @@ groups:
           > (banyan_certificate_end_timestamp_seconds - banyan_certificate_start_timestamp_seconds) / 5
         labels: { severity: warning }
         annotations:
-          summary: 'The certificate of the {{ $labels.of }} at {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
+          summary: 'The {{ $labels.of }} certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           action: >-
-            Issue a new one and replace the files that banyan.security names; the node loads them within 10 seconds. Once the certificate
-            has expired, other nodes reject new connections.
+            Issue a new certificate and replace the files configured in banyan.security; the node loads them within 10
+            seconds. Once the certificate has expired, other nodes reject new connections.
 
       - alert: BanyanDiskFull
         expr: banyan_disk_free_bytes / banyan_disk_size_bytes < 0.05
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.directory }} at {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left'
+          summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free'
           action: >-
-            Remove files that are not needed. Old versions of directories go with a lower --keep-versions, and fetched content with "banyan
-            store remove". A node whose disk is full passes files on and keeps none.
+            Delete unneeded files. Send directories with a lower --keep-versions to prune previous versions, and evict
+            cached content with "banyan store remove". A node with a full disk relays files but cannot store them.
 
       # The second name of a JVM metric is Micrometer's, for embedded nodes.
       - alert: BanyanMemoryShort
@@ -162,7 +167,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Node {{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time on freeing memory'
+          summary: 'Node {{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in garbage collection'
           action: >-
             Restart the node with a larger heap, such as BANYAN_JAVA_OPTS=-Xmx1g.
 
@@ -171,10 +176,10 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Buffers of {{ $labels.instance }} take {{ $value | humanizePercentage }} of the memory that they may have'
+          summary: 'Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its direct memory limit'
           action: >-
-            Links break when it is full. Restart the node with more, such as BANYAN_JAVA_OPTS=-XX:MaxDirectMemorySize=1g, or lower
-            banyan.live.memory and banyan.bulk.hot-bytes.
+            Links fail when direct memory is exhausted. Restart the node with a higher limit, such as
+            BANYAN_JAVA_OPTS=-XX:MaxDirectMemorySize=1g, or lower banyan.live.memory and banyan.bulk.hot-bytes.
 
       - alert: BanyanFilesExhausted
         expr: >-
@@ -183,16 +188,16 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Node {{ $labels.instance }} has {{ $value | humanizePercentage }} of the files and sockets open that it may'
+          summary: 'Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptor limit'
           action: >-
-            Raise the limit of the process, as LimitNOFILE of systemd does, and restart the node.
+            Raise the limit, for example with LimitNOFILE in the systemd unit, and restart the node.
 
       - alert: BanyanNodeStandsStill
         expr: rate(banyan_pause_seconds_total[5m]) + rate(banyan_event_loop_stall_seconds_total[5m]) > 0.05
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Node {{ $labels.instance }} stands still for {{ $value | humanizePercentage }} of the time'
+          summary: 'Node {{ $labels.instance }} is paused or stalled for {{ $value | humanizePercentage }} of the time'
           action: >-
-            Its host has too little processor time or memory: look for what takes them, swapping first. If the host is idle, take a thread dump
-            with jstack and report it.
+            The host is short of CPU or memory. Check for swapping first, then for other load. If the host is idle, take
+            a thread dump with jstack and report it as a bug.

@@ -1,5 +1,5 @@
-# A node on each machine of a Kubernetes cluster, as a mirror of container images. Two nodes more are the seeds, at which the others find their
-# cluster. Before you apply this file, set the name of your image (twice) and what stands below "security".
+# Runs a Banyan node on every machine of a Kubernetes cluster as a registry mirror, plus two seed nodes. Before you
+# apply this file, set the image name (in two places) and the "security" settings.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -21,14 +21,14 @@ data:
       link { host = "0.0.0.0", port = 7360, advertised-host = ${?BANYAN_ADDRESS} }
       admin.port = 7370
 
-      # The registries whose images the machines take from each other.
+      # The registries whose images the machines share.
       mirror { port = 5000, registries = ["docker.io", "ghcr.io", "quay.io", "registry.k8s.io"] }
 
-      # Most that each machine keeps of images.
+      # The size limit of the image cache on each machine.
       origin.limit = 10 GiB
 
-      # Pods do not start with off and without certificates: whoever reaches the ports 7350 and 7360 could then join and send. Set it to on if
-      # you trust all pods and machines that do.
+      # The pods do not start unless you configure certificates or set this to on. With on, anyone who can reach ports
+      # 7350 and 7360 can join and send, so use it only if you trust all such pods and machines.
       security.insecure = off
     }
 ---
@@ -39,7 +39,7 @@ metadata:
   namespace: banyan
 spec:
   clusterIP: None
-  # Seeds look for each other before they are ready.
+  # The seeds must resolve each other before they are ready.
   publishNotReadyAddresses: true
   selector:
     app: banyan-seed
@@ -129,7 +129,7 @@ spec:
   selector:
     matchLabels:
       app: banyan
-  # An upgrade takes one machine after the other, each when the one before is back in the tree.
+  # Upgrade one machine at a time, and wait until it has rejoined the tree.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -141,7 +141,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
-      # containerd reaches the mirror at 127.0.0.1 of the machine.
+      # containerd reaches the mirror at 127.0.0.1 on the host.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       tolerations:
@@ -149,7 +149,7 @@ spec:
       containers:
         - name: banyan
           image: registry.example.com/banyan:0.1.0
-          # Names of machines may have dots, those of nodes have none.
+          # Derive the node name from the machine name, with hyphens instead of dots.
           command:
             - sh
             - -c
