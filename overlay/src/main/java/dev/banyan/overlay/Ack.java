@@ -1,9 +1,9 @@
 package dev.banyan.overlay;
 
-/** What it takes for a published message to count as done. */
+/** When a published message is acknowledged. */
 public enum Ack {
-    /** It is in this node's log and on its way. */
+    /** When the message is in this node's log. It may not have reached any other member yet. */
     SENT,
-    /** Every member that subscribes has it, or is named as departed. */
+    /** When every subscribing member has received the message or is listed in {@link Receipt#departed}. */
     ALL
 }

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's place in its cluster at one moment.
+ * A snapshot of the cluster as one node sees it.
  *
- * @param state what the node is doing
- * @param detail what it waits for, in words; empty if it is a member
- * @param seeds where it was told to join, {@code host:port} each
- * @param members the members it knows, itself included, by name
- * @param obstacle why none of the seeds can take it in, in words, where that is certain: it waits in vain until that is changed
- * @param otherGroups groups that other members are in, by name; only at a node that is at the top of its own group, and only what some
- *     members said of themselves
+ * @param state this node's membership state
+ * @param detail a description of what the node is waiting for; empty if it is a member
+ * @param seeds the configured seed nodes, each as {@code host:port}
+ * @param members the known nodes, including this one, sorted by name
+ * @param obstacle why no seed can admit this node, if that is certain; the node cannot join until the cause is fixed
+ * @param otherGroups the sorted names of groups that other nodes have joined. Filled only on the root of a group, and
+ *     from a sample of the nodes
  */
 public record ClusterView(
         State state,
@@ -27,34 +27,34 @@ public record ClusterView(
         otherGroups = List.copyOf(otherGroups);
     }
 
-    /** Of a node that knows of no obstacle and no other group. */
+    /** Creates a view without an obstacle or other groups. */
     public ClusterView(State state, String detail, List<String> seeds, List<Member> members) {
         this(state, detail, seeds, members, Optional.empty(), List.of());
     }
 
-    /** What a node can be doing in its cluster. */
+    /** The membership states of a node. */
     public enum State {
-        /** It looks for a cluster to join. */
+        /** The node is looking for a cluster to join. */
         JOINING,
-        /** It is a member. */
+        /** The node is a member of the cluster. */
         MEMBER,
-        /** The cluster downed it: its control plane is being rebuilt while links and transfers go on. */
+        /** The node was downed and is rebuilding its control plane. Links and transfers continue. */
         REBUILDING,
-        /** It is being stopped. */
+        /** The node is shutting down. */
         LEAVING
     }
 
     /**
-     * A member.
+     * A node of the cluster.
      *
      * @param name the node's name
-     * @param address {@code host:port} of its control channel
-     * @param status as Pekko Cluster calls it: Joining, WeaklyUp, Up, Leaving, Exiting, Down
-     * @param reachable whether it answers
-     * @param version of Banyan that it runs; empty if that is not known
+     * @param address the {@code host:port} of its control channel
+     * @param status its status in Pekko Cluster: Joining, WeaklyUp, Up, Leaving, Exiting or Down
+     * @param reachable whether it responds to the cluster's heartbeats
+     * @param version the Banyan version that it runs; empty if unknown
      */
     public record Member(String name, String address, String status, boolean reachable, String version) {
-        /** Of which the version is not known. */
+        /** Creates a member whose version is unknown. */
         public Member(String name, String address, String status, boolean reachable) {
             this(name, address, status, reachable, "");
         }

@@ -3,51 +3,58 @@ package dev.banyan.overlay;
 import java.time.Instant;
 
 /**
- * What a subscriber gets. Per publisher: its messages in order, none twice, a {@link Gap} where some are missing, and a
- * {@link PublisherEnded} behind the last.
+ * An element of a subscription. The messages of each publisher are delivered in order and without duplicates. A
+ * {@link Gap} replaces missing messages, and a {@link PublisherEnded} follows the last one. There is no order between
+ * publishers.
  *
- * @param <T> the values
+ * @param <T> the type of the message values
  */
 public sealed interface Delivery<T> {
-    /** Whose words these are. */
+    /** Returns the publisher that this element refers to. */
     PublisherId publisher();
 
     /**
-     * A message.
+     * A published message.
      *
-     * @param number its place among those of its publisher, from 1
-     * @param publishedAt by the clock of its publisher's machine, to the microsecond
+     * @param number its sequence number within its publisher, starting at 1
+     * @param publishedAt the publication time by the publisher's clock, with microsecond precision
      */
     record Message<T>(T value, PublisherId publisher, long number, Instant publishedAt, Headers headers)
             implements Delivery<T> {}
 
     /**
-     * Messages that are missing; what follows of this publisher begins behind them.
+     * A range of missing messages. The publisher's next message follows the range.
      *
-     * @param from number of the first
-     * @param to number of the last
+     * @param from the number of the first missing message
+     * @param to the number of the last missing message, inclusive
      */
     record Gap<T>(PublisherId publisher, long from, long to, Reason reason) implements Delivery<T> {
-        /** Why messages are missing. */
+        /** The reason why messages are missing. */
         public enum Reason {
-            /** This subscription, or its node, was too slow and was not waited for. */
+            /** This subscription or its node was too slow, and the publisher stopped waiting for it. */
             SLOW,
-            /** Nobody keeps them any more: they were released while this node was cut off, or before it came. */
+            /**
+             * The messages are no longer retained: they were released before this node joined or while it was
+             * disconnected.
+             */
             RELEASED,
-            /** Too many long messages were arriving at the same time: {@code banyan.topic.unfinished-limit}. */
+            /** Partly received messages exceeded {@code banyan.topic.unfinished-limit}. */
             NO_ROOM,
-            /** The value cannot be decoded, and the supervision strategy of the stream is to go on. */
+            /**
+             * The value could not be decoded, and the subscription is a listener or its supervision strategy is to
+             * resume.
+             */
             UNDECODABLE
         }
     }
 
-    /** A publisher says no more. One that was lost may be found again: its messages then go on where they ended. */
+    /** The end of a publisher's messages. If a lost publisher reconnects, its messages continue from this point. */
     record PublisherEnded<T>(PublisherId publisher, Cause cause) implements Delivery<T> {
-        /** Why a publisher says no more. */
+        /** The reason why a publisher ended. */
         public enum Cause {
-            /** It was closed. */
+            /** The publisher was closed. */
             CLOSED,
-            /** Its node is no longer in the group. */
+            /** The publisher's node is no longer in the group. */
             LOST
         }
     }

@@ -3,17 +3,18 @@ package dev.banyan.overlay;
 import java.util.List;
 
 /**
- * How a directory is sent. Files have no use for it. Immutable.
+ * Options for sending a directory. They are ignored for files. Immutable.
  *
- * @param exclude patterns of what is left out, in the syntax of {@code .gitignore}; files named {@code .banyanignore} in the directory say the same
- * @param include patterns of what is sent nevertheless. They do not reach into a directory that is left out
- * @param withOwners whether receivers give files the owners, groups, setuid and setgid bits of the originals. One does if it runs as root and has
- *     {@code banyan.bulk.receive-owners}
- * @param keepVersions former versions that each receiver keeps for {@link Group#rollback}; 0 to {@value #KEEP_VERSIONS_MAX}. A former version stays for 10 minutes
- *     in any case
+ * @param exclude patterns of paths to omit, in {@code .gitignore} syntax; {@code .banyanignore} files in the directory
+ *     have the same effect
+ * @param include patterns of excluded paths to send anyway; they have no effect inside an excluded directory
+ * @param withOwners whether recipients apply the owners, groups, and setuid and setgid bits of the originals. Only
+ *     recipients that run as root with {@code banyan.bulk.receive-owners} do so
+ * @param keepVersions the number of previous versions that each recipient retains for {@link Group#rollback}; 0 to
+ *     {@value #KEEP_VERSIONS_MAX}. A replaced version is always retained for 10 minutes
  */
 public record DirectoryOptions(List<String> exclude, List<String> include, boolean withOwners, int keepVersions) {
-    /** Most former versions that a receiver keeps. */
+    /** The maximum number of previous versions that a recipient retains. */
     public static final int KEEP_VERSIONS_MAX = 100;
 
     private static final DirectoryOptions DEFAULTS = new DirectoryOptions(List.of(), List.of(), false, 1);
@@ -22,32 +23,36 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
         exclude = List.copyOf(exclude);
         include = List.copyOf(include);
         if (keepVersions < 0 || keepVersions > KEEP_VERSIONS_MAX) {
-            throw new IllegalArgumentException(
-                    "0 to " + KEEP_VERSIONS_MAX + " former versions can be kept, was " + keepVersions);
+            throw new IllegalArgumentException("the number of previous versions to keep must be 0 to "
+                    + KEEP_VERSIONS_MAX + ", was " + keepVersions);
         }
     }
 
-    /** All of the directory, without owners; one former version stays. */
+    /** Returns options that send the whole directory without owners and retain one previous version. */
     public static DirectoryOptions defaults() {
         return DEFAULTS;
     }
 
-    /** Leaves out what matches one of these patterns. */
+    /** Returns a copy with these exclude patterns instead of the current ones. */
     public DirectoryOptions withExclude(List<String> patterns) {
         return new DirectoryOptions(patterns, include, withOwners, keepVersions);
     }
 
-    /** Sends what matches one of these patterns although another one leaves it out. */
+    /** Returns a copy with these include patterns instead of the current ones. */
     public DirectoryOptions withInclude(List<String> patterns) {
         return new DirectoryOptions(exclude, patterns, withOwners, keepVersions);
     }
 
-    /** Sends owners and special bits too, or not. */
+    /** Returns a copy that does or does not send owners, groups, and setuid and setgid bits. */
     public DirectoryOptions withOwners(boolean areSent) {
         return new DirectoryOptions(exclude, include, areSent, keepVersions);
     }
 
-    /** Has each receiver keep so many former versions. */
+    /**
+     * Returns a copy with this number of previous versions to retain.
+     *
+     * @throws IllegalArgumentException if the count is not between 0 and {@value #KEEP_VERSIONS_MAX}
+     */
     public DirectoryOptions withKeepVersions(int count) {
         return new DirectoryOptions(exclude, include, withOwners, count);
     }

@@ -8,13 +8,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * How content is fetched. Immutable.
+ * Options for {@link Group#fetch} and {@link Group#preload}. Immutable.
  *
- * @param headers for the server that the URL names, such as {@code Authorization}; they go to no other server and to no member
- * @param digest what the content must have: {@code sha256:} and 64 hexadecimal digits, in lower case. With it, members that know the same
- *     content by another URL give it too
- * @param onlyFromGroup whether to fail, not to fetch, where no member has the content. With a digest, the server is not even asked
- * @param limitBitsPerSecond bound of what each member sends of it to others; 0 for no limit
+ * @param headers request headers, such as {@code Authorization}. They are sent only to the host in the URL, never to
+ *     another host or to a member
+ * @param digest the expected digest of the content: {@code sha256:} and 64 hexadecimal digits, normalized to lower
+ *     case. With a digest, members that downloaded the same content from another URL can serve it
+ * @param onlyFromGroup whether to fail instead of downloading if no member has the content. With a digest, the origin
+ *     is not contacted at all
+ * @param limitBitsPerSecond the maximum rate at which each member sends this content to others; 0 for no limit, at most
+ *     {@value SendOptions#LIMIT_MAX}
  */
 public record FetchOptions(
         Map<String, String> headers, Optional<String> digest, boolean onlyFromGroup, long limitBitsPerSecond) {
@@ -29,36 +32,40 @@ public record FetchOptions(
         SendOptions.requireLimit(limitBitsPerSecond);
     }
 
-    /** Without headers, digest or limit. */
+    /** Returns options without headers, digest or rate limit. */
     public static FetchOptions defaults() {
         return DEFAULTS;
     }
 
-    /** With these headers instead of those before. */
+    /** Returns a copy with these request headers instead of the current ones. */
     public FetchOptions withHeaders(Map<String, String> others) {
         return new FetchOptions(others, digest, onlyFromGroup, limitBitsPerSecond);
     }
 
     /**
-     * With that digest.
+     * Returns a copy with this expected digest.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if it is not {@code sha256:} followed by 64 hexadecimal digits
      */
     public FetchOptions withDigest(String expected) {
         return new FetchOptions(headers, Optional.of(expected), onlyFromGroup, limitBitsPerSecond);
     }
 
-    /** Only what members have. */
+    /** Returns a copy that never downloads from the origin; see {@link #onlyFromGroup}. */
     public FetchOptions withoutOrigin() {
         return new FetchOptions(headers, digest, true, limitBitsPerSecond);
     }
 
-    /** With that limit. */
+    /**
+     * Returns a copy with this rate limit; 0 for no limit.
+     *
+     * @throws IllegalArgumentException if the rate is negative or above {@value SendOptions#LIMIT_MAX}
+     */
     public FetchOptions withLimit(long bitsPerSecond) {
         return new FetchOptions(headers, digest, onlyFromGroup, bitsPerSecond);
     }
 
-    /** The options without the values of the headers, which can be secrets. */
+    /** Returns the options without the header values, which may be secrets. */
     @Override
     public String toString() {
         return "FetchOptions[headers=" + new TreeSet<>(headers.keySet()) + ", digest=" + digest + ", onlyFromGroup="
@@ -69,7 +76,8 @@ public record FetchOptions(
         String lower = text.toLowerCase(Locale.ROOT);
         if (!DIGEST.matcher(lower).matches()) {
             throw new IllegalArgumentException(
-                    "a digest is sha256: and 64 hexadecimal digits, as sha256sum prints them, was '" + text + "'");
+                    "the digest must be sha256: followed by 64 hexadecimal digits, as printed by sha256sum, was '"
+                            + text + "'");
         }
         return lower;
     }

@@ -6,60 +6,63 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Content from outside the group, while it comes to this node or after that. Any thread. */
+/** Content from an origin, which can be read while it is still arriving. Thread-safe. */
 public interface FetchedContent {
-    /** Where this node has it from. */
+    /** Where this node gets the content. */
     enum From {
-        /** It was here already. */
+        /** It was already in this node's cache. */
         STORE,
-        /** Another member fetches it, or has it. */
+        /** Another member has it or is downloading it. */
         GROUP,
-        /** This node fetches it for the group. */
+        /** This node is downloading it from the origin. */
         ORIGIN,
-        /** It is not known yet whether this node will have to fetch it. */
+        /** The group has not yet decided which member downloads it. */
         UNDECIDED
     }
 
-    /** Its length. */
+    /** Returns the length of the content in bytes. */
     long bytes();
 
-    /** Tells it from what the server had or will have at the same address: the same text is the same bytes. */
+    /** Returns an opaque identifier of this version of the URL's content. Equal identifiers denote equal bytes. */
     String version();
 
-    /** Where it comes from, as far as is known now. */
+    /** Returns where the content comes from, as currently known. */
     From from();
 
     /**
-     * The bytes from a position on, as they come. The last of them come when all of the content has been checked.
+     * Returns a source that emits the bytes from an offset, as they arrive. The last bytes are emitted only after the
+     * whole content has been verified.
      *
-     * <p>Fails with an {@link OverlayException} if the content cannot be had. Can be materialized several times.
+     * <p>The source can be materialized several times. It fails with an {@link OverlayException} if the content cannot
+     * be obtained.
      *
-     * @param position 0 to {@link #bytes}
+     * @param position the byte offset; 0 to {@link #bytes}
      */
     Source<ByteString, NotUsed> content(long position);
 
     /**
-     * The same for whoever reads in blocks: a read waits until something has come, and fails with an {@link java.io.IOException} if no
-     * more will.
+     * Returns a blocking stream of the bytes from an offset. A read waits until data is available, and throws an
+     * {@link java.io.IOException} if the rest cannot be obtained. The caller must close the stream.
      *
-     * @param position 0 to {@link #bytes}
+     * @param position the byte offset; 0 to {@link #bytes}
      */
     InputStream stream(long position);
 
-    /** How many bytes from the start can be read without waiting; 0 to {@link #bytes}. */
+    /** Returns the number of leading bytes that can be read without waiting; 0 to {@link #bytes}. */
     default long available() {
         return from() == From.STORE ? bytes() : 0;
     }
 
     /**
-     * Why the content bypasses the cache and the group, so that every read downloads it from the origin; empty if it does not. The origin may
-     * forbid sharing, nothing may prove that two responses are equal, or the cache may have no room.
+     * Returns why the content bypasses the cache and the group, so that every read downloads it from the origin; empty
+     * if it does not. The origin may forbid sharing, there may be no proof that two responses are equal, or the cache
+     * may be full.
      */
     default Optional<String> bypassReason() {
         return Optional.empty();
     }
 
-    /** All the bytes. */
+    /** Returns a source of the whole content; see {@link #content(long)}. */
     default Source<ByteString, NotUsed> content() {
         return content(0);
     }

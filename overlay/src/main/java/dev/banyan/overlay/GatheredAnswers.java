@@ -6,11 +6,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The answers of members to one question.
+ * The responses of members to one query.
  *
- * @param byMember the answers, by the names of the members
- * @param without names of members where nobody answers such questions, or whose answer failed or cannot be decoded
- * @param silent names of members from which nothing came in time
+ * @param byMember the responses, by member name
+ * @param without the members that have no responder for this query, or whose response failed or could not be decoded
+ * @param silent the members that did not respond before the timeout
+ * @param <A> the type of the responses
  */
 public record GatheredAnswers<A>(SortedMap<String, A> byMember, List<String> without, List<String> silent) {
     public GatheredAnswers {

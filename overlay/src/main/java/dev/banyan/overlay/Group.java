@@ -13,200 +13,230 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A group that this node is a member of. All methods may be called from any thread.
+ * This node's membership of a group. Thread-safe.
  *
- * <p>If an error in this program interrupts the group at this node, the node joins it again by itself. This object goes on to work. Transfers
- * that this node had begun, publishers and subscriptions fail with an {@link OverlayException}: begin them anew.
+ * <p>If an internal error terminates the group on this node, the node rejoins it automatically and this object remains
+ * valid. Outgoing transfers, publishers and subscriptions fail with an {@link OverlayException} and must be started
+ * again.
  */
 public interface Group {
-    /** The group's name. */
+    /** Returns the group's name. */
     String name();
 
     /**
-     * Waits until the group has so many members, this one included, that what is sent then is for all of them.
+     * Waits until the group has at least {@code count} members, including this node. A transfer that starts afterwards
+     * is addressed to all of them.
      *
-     * @return fails with an {@link OverlayException} that names how many there are, if they do not come within that time
+     * @param atMost the timeout
+     * @return a stage that fails on timeout with an {@link OverlayException} that states the current number of members
      */
     CompletionStage<Done> awaitMembers(int count, Duration atMost);
 
-    /** All members that this node knows of now, itself included, by their names. */
+    /** Returns the members that this node currently knows, including itself, sorted by name. */
     default List<MemberInfo> members() {
-        throw new UnsupportedOperationException("this group does not tell its members");
+        throw new UnsupportedOperationException("Group.members is not implemented");
     }
 
     /**
-     * Round trips between this node and the other members, by their names; without those that are not known yet. Asks all members for their
-     * coordinates, and completes within 1 s.
+     * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
+     * are omitted. This queries all members for their network coordinates.
      *
-     * @return fails with an {@link OverlayException} if this node has left the group
+     * @return a stage that completes within 1 s, or fails with an {@link OverlayException} if this node has left the
+     *     group
      */
     default CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
-        throw new UnsupportedOperationException("this group does not tell round trips");
+        throw new UnsupportedOperationException("Group.roundTrips is not implemented");
     }
 
-    /** Sends a file to all other members, as fast as it goes; see {@link #awaitMembers}. */
+    /**
+     * Sends a file or directory to all other members with the default options; see {@link #send(Path, SendOptions)}.
+     */
     default Transfer send(Path file) {
         return send(file, SendOptions.defaults());
     }
 
     /**
-     * Sends a file or a directory to all other members. It must not change meanwhile. This node stops what it still sends under the same name: it
-     * reports members that lack the old file as cancelled, and they get the new one. Where two nodes send files of one name at the same time, each
-     * member keeps the one that it has later; one that all have is not offered to late members any more when another node sends a file of its name.
+     * Sends a file or directory to all other members, or to the recipients that the options select. It must not be
+     * modified during the transfer. Use {@link #awaitMembers} to wait for the recipients to join first.
      *
-     * <p>The names of a directory are read before this returns: a million of them takes some ten seconds.
+     * <p>A transfer supersedes earlier ones of the same name. If this node is still sending one, it is cancelled, and
+     * the members that lack the old file receive the new one. If two nodes send the same name concurrently, the send
+     * that started later wins, and the earlier file is no longer offered to members that join late.
+     *
+     * <p>For a directory, this method blocks while it lists the entries: about ten seconds per million.
      *
      * @throws OverlayException if the file or directory cannot be read
      */
     Transfer send(Path file, SendOptions options);
 
     /**
-     * Sends a file or a directory under another name; otherwise as {@link #send(Path, SendOptions)}.
+     * Sends a file or directory under another name; otherwise like {@link #send(Path, SendOptions)}.
      *
-     * @param name under which the recipients store it; a plain name, at most 255 bytes of UTF-8
-     * @throws OverlayException if it cannot be read, or the name is invalid
+     * @param name the name under which the recipients store it, without a directory; at most 255 bytes of UTF-8
+     * @throws OverlayException if the file or directory cannot be read, or the name is invalid
      */
     default Transfer send(Path file, String name, SendOptions options) {
-        throw new UnsupportedOperationException("this group cannot rename what it sends");
+        throw new UnsupportedOperationException("Group.send is not implemented");
     }
 
     /**
-     * Sends what a stream brings, of any length, as a file. It leaves while the rest still comes, and is written to a file of
-     * {@code banyan.bulk.spool.directory} for those that take it later. If the stream fails, its transfer does too, and no member gets a file.
-     * With the first chunk of the stream this node stops what it still sends under the same name, so members that lack that file then get
-     * neither.
+     * Sends the bytes of a stream of unknown length as a file. The transfer starts with the first chunk. The bytes are
+     * also spooled to {@code banyan.bulk.spool.directory}, for members that need them later. If the stream fails, the
+     * transfer fails and no member stores a file.
      *
-     * @param fileName under which the others receive it; a plain name, at most 255 bytes of UTF-8
-     * @return completes when all of the content was read; fails with an {@link OverlayException} if the stream fails, is longer than
-     *     {@code banyan.bulk.spool.limit} or cannot be written
-     * @throws OverlayException if this is no name for a file, or this node has left the group
+     * <p>The first chunk cancels any transfer of the same name that this node is still sending. If the stream then
+     * fails, members that lacked the earlier file receive neither.
+     *
+     * @param fileName the name under which the recipients store it, without a directory; at most 255 bytes of UTF-8
+     * @return a stage that completes when the whole stream has been read. It fails with an {@link OverlayException} if
+     *     the stream fails, exceeds {@code banyan.bulk.spool.limit} or cannot be spooled
+     * @throws OverlayException if the name is invalid, or this node has left the group
      */
     CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options);
 
     /**
-     * The versions of received directories at all members, asked from them; completes within 2 s. Of a member that has more than fit into an answer the newest.
+     * Queries all members for the versions of their received directories. A member whose list does not fit into one
+     * response reports its newest versions.
      *
-     * @param directory name of one of them; empty: all
+     * @param directory the name of one directory; empty for all
+     * @return a stage that completes within 2 s
      */
     default CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
-        throw new UnsupportedOperationException("this group does not tell its releases");
+        throw new UnsupportedOperationException("Group.releases is not implemented");
     }
 
     /**
-     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are not in the result
-     * unless they download it. A member whose copy was modified switches to it and counts as failed.
+     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are
+     * not in the result unless they download it. A member whose copy was modified switches to it and counts as failed.
      *
-     * @param directory its name
-     * @param version its leading digits, as {@link #releases} reports them; empty to undo the latest release that a selected member runs
-     * @return completes when the rollback has begun; fails with an {@link OverlayException} if no member has such a version
+     * @param directory the directory's name
+     * @param version a prefix of a version ID that {@link #releases} reports; empty to undo the latest release that is
+     *     current on a selected member
+     * @return a stage that completes when the rollback has started, or fails with an {@link OverlayException} if no
+     *     member has such a version
      */
     default CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        throw new UnsupportedOperationException("this group has no releases");
+        throw new UnsupportedOperationException("Group.rollback is not implemented");
     }
 
     /**
-     * Fetches what a server has at an address of HTTP, once for the whole group: members that want the same take it from each other while it
-     * comes. It stays in {@code banyan.origin.directory} for the next one that asks, as long as there is room.
+     * Downloads an HTTP or HTTPS URL through the group's shared pull-through cache. One member downloads the content
+     * from the origin, and members that request it too receive it from each other while it arrives. It remains in
+     * {@code banyan.origin.directory} until it is evicted.
      *
-     * <p>This node always asks the server first what it has there now, and whether it gives it to who shows these headers.
+     * <p>This node first checks with the origin which version is current and whether the request's headers authorize
+     * access. The check is skipped only if the options have both a digest and {@link FetchOptions#onlyFromGroup}.
      *
-     * @return completes when the length is known, before the first byte is there; fails with an {@link OverlayException} if the server does
-     *     not give it, or this node has no room for it
-     * @throws OverlayException if no directory is set
+     * @return a stage that completes when the length is known, before the first byte has arrived. It fails with an
+     *     {@link OverlayException} if the origin refuses the request or the content cannot be obtained
+     * @throws OverlayException if this node has no cache directory
      */
     default CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        throw new UnsupportedOperationException("this group fetches nothing");
+        throw new UnsupportedOperationException("Group.fetch is not implemented");
     }
 
     /**
-     * Brings what a server has to other members before anybody asks for it there. Each keeps it in its {@code banyan.origin.directory},
-     * where {@link #fetch} finds it.
+     * Loads the content of a URL into the caches of other members, where a later {@link #fetch} finds it.
      *
-     * @param to which members, and how fast
-     * @return completes when it is on its way to them; fails as {@link #fetch} does
-     * @throws OverlayException if no directory is set
+     * @param to the recipients and the rate limit
+     * @return a stage that completes when the transfer to the recipients has started, and fails like that of
+     *     {@link #fetch}
+     * @throws OverlayException if this node has no cache directory
      */
     default CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
-        throw new UnsupportedOperationException("this group fetches nothing");
+        throw new UnsupportedOperationException("Group.preload is not implemented");
     }
 
     /**
-     * Receives what is announced from now on into a directory, one file per transfer under the name its sender gives it; a file of
-     * that name is replaced when the new one is complete, unless it has the same content. Without this call (and without
-     * {@code banyan.bulk.receive-directory}) this node takes no file, and its children in the tree get theirs elsewhere.
+     * Stores the transfers that are announced from now on in a directory, each under the name that its source gave it.
+     * An existing file of that name is replaced when the new one is complete, unless its content is identical. A node
+     * that has neither called this method nor set {@code banyan.bulk.receive-directory} only relays files.
      *
-     * <p>A file that is under way when this node joins is mostly announced before this call, even before {@link Overlay#join} completes, and
-     * then passed on but not taken: set {@code banyan.bulk.receive-directory} to take it too.
+     * <p>A transfer that is already running when this node joins is usually announced before {@link Overlay#join}
+     * completes, and is then relayed but not stored. Set {@code banyan.bulk.receive-directory} to receive such
+     * transfers too.
      *
-     * <p>A directory that cannot be written does not fail here: the transfer fails at this node alone, and its sender is told
-     * why.
+     * <p>This method does not check that the directory is writable. If it is not, each transfer fails on this node
+     * only, and its source is given the reason.
      */
     void receiveInto(Path directory);
 
     /**
-     * Files that arrive complete and verified from the moment of materialization on. A consumer that is slower than the files
-     * loses the newest beyond {@code banyan.event-buffer}; each loss is logged. {@link #transfers} has them all, earlier ones too.
+     * Returns a source of the files and directories that are received and verified after it is materialized. If a slow
+     * consumer has {@code banyan.event-buffer} elements pending, new ones are dropped and logged. {@link #transfers}
+     * lists all transfers, including earlier ones.
      *
-     * <p>A file that is still on offer when this node is started again, or joins the group anew, also by itself after an error, comes once
-     * more, with the same {@link ReceivedFile#transfer}.
+     * <p>A file that is still offered when this node restarts or rejoins the group, also automatically after an error,
+     * can be emitted again with the same {@link ReceivedFile#transfer}.
      */
     Source<ReceivedFile, NotUsed> received();
 
-    /** All transfers this node takes part in, as they stand now; oldest first. */
+    /** Returns the current status of all transfers in which this node takes part, oldest first. */
     List<TransferStatus> transfers();
 
     /**
-     * A topic of this group. Costs nothing until it is published or subscribed to.
+     * Returns a handle for a topic. It uses no resources until a publisher or subscription is opened.
      *
      * @param name 1 to 200 characters, not blank
-     * @throws OverlayException if this is no name for a topic, or this node has left the group
+     * @throws OverlayException if the name is invalid, or this node has left the group
      */
     <T> Topic<T> topic(String name, TopicCodec<T> codec);
 
     /**
-     * A table with one value of each member, which all members know. Costs nothing until a value is written.
+     * Returns a handle for a replicated table with one value per member. It uses no resources until a value is written.
      *
-     * @param name 1 to 200 characters, not blank
-     * @throws OverlayException if this is no name for a table
+     * @param name 1 to 200 characters, not blank; the prefix {@code banyan.} is reserved
+     * @throws OverlayException if the name is invalid
      */
     default <T> StateTable<T> state(String name, TopicCodec<T> codec) {
-        throw new UnsupportedOperationException("this group has no tables");
+        throw new UnsupportedOperationException("Group.state is not implemented");
     }
 
     /**
-     * Questions to all members, and their answers.
+     * Returns a handle for sending and responding to queries of one kind.
      *
-     * @param name of this kind of questions, 1 to 200 characters, not blank
-     * @throws OverlayException if they cannot have this name
+     * @param name the name of this kind of query; 1 to 200 characters, not blank; the prefix {@code banyan.} is
+     *     reserved
+     * @param questions the codec of the queries
+     * @param answers the codec of the responses
+     * @throws OverlayException if the name is invalid
      */
     default <Q, A> Questions<Q, A> questions(String name, TopicCodec<Q> questions, TopicCodec<A> answers) {
-        throw new UnsupportedOperationException("this group takes no questions");
+        throw new UnsupportedOperationException("Group.questions is not implemented");
     }
 
-    /** What the group's topics take at this node now, and what was counted of them. */
+    /** Returns the resource use and counters of the group's topics on this node. */
     CompletionStage<TopicStats> topicStats();
 
     /**
-     * Neighbours and subscriptions of this node that were too slow for a topic, in the order in which they first were.
-     * The first 100 are kept by name.
+     * Returns this node's neighbours and subscriptions that were too slow for a topic, in order of first occurrence.
+     * The first 100 ({@code banyan.slow-names}) are listed by name, and the rest as {@link SlowReceiver#OTHERS}.
      */
     List<SlowReceiver> slowReceivers();
 
-    /** This node's view of the tree now: its own place and its subtree; at the root the whole tree. */
+    /** Returns this node's view of the tree: its own position and its subtree. On the root, that is the whole tree. */
     CompletionStage<TreeSnapshot> tree();
 
-    /** The whole tree, asked from all members; completes within 2 s. */
+    /**
+     * Queries all members for their positions in the tree. The stage completes within
+     * {@code banyan.membership.survey-timeout}, 2 s by default.
+     */
     CompletionStage<TreeSurvey> survey();
 
-    /** What happens to this node's place in the tree, from the moment of materialization on. */
+    /**
+     * Returns a source of the events that occur on this node after it is materialized. A slow consumer receives
+     * {@link OverlayEvent.Missed} in place of dropped events.
+     */
     Source<OverlayEvent, NotUsed> events();
 
-    /** The newest of those events, oldest first; 500 of them ({@code banyan.journal-size}) are kept. */
+    /** Returns the event log: the last 500 events ({@code banyan.journal-size}), oldest first. */
     List<OverlayEvent> journal();
 
     /**
-     * Leaves the group gracefully: who sent the files that are here whole hears of that, and children move away first. Unfinished files are
-     * removed. Completes when nothing of the group runs at this node any more; {@link Overlay#join} joins it anew.
+     * Leaves the group gracefully. The node first reports its completed transfers to their sources and lets its
+     * children move to other parents. Partial files are deleted. {@link Overlay#join} can join the group again.
+     *
+     * @return a stage that completes when all activity of the group has stopped on this node
      */
     CompletionStage<Done> leave();
 }

@@ -9,13 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Named texts or bytes beside a message's value, in order. Immutable. At most {@value #COUNT_MAX} of them and {@value #BYTES_MAX} bytes
- * as they are sent: 6 bytes each, the name in UTF-8 and the value.
+ * The headers of a message: named text or binary values, in insertion order. Immutable.
+ *
+ * <p>A message has at most {@value #COUNT_MAX} headers with a total size of at most {@value #BYTES_MAX} bytes. The size
+ * of a header is that of its name in UTF-8, plus that of its value, plus 6 bytes. Methods that add headers throw an
+ * {@link IllegalArgumentException} if a limit is exceeded or a name is empty.
  */
 public final class Headers {
-    /** Most headers of a message. */
+    /** The maximum number of headers in a message. */
     public static final int COUNT_MAX = 256;
-    /** Most bytes of the headers of a message. */
+    /** The maximum total size of a message's headers, in bytes. */
     public static final int BYTES_MAX = 64 * 1024;
     /** No headers. */
     public static final Headers NONE = new Headers(new LinkedHashMap<>());
@@ -28,21 +31,21 @@ public final class Headers {
         this.values = values;
     }
 
-    /** One header with a text. */
+    /** Returns one header with a text value. */
     public static Headers of(String name, String value) {
         return NONE.with(name, value);
     }
 
     /**
-     * Headers with these values.
+     * Returns headers with these values.
      *
-     * @param values not to be changed any more
-     * @throws IllegalArgumentException if a name is empty, or they are too many or too long
+     * @param values the values by name; the arrays are not copied and must not be modified afterwards
+     * @throws IllegalArgumentException if a name is empty, or a limit is exceeded
      */
     public static Headers of(Map<String, byte[]> values) {
         if (values.size() > COUNT_MAX) {
             throw new IllegalArgumentException(
-                    values.size() + " headers are too many for one message; at most " + COUNT_MAX);
+                    "a message can have at most " + COUNT_MAX + " headers, was " + values.size());
         }
         long bytes = 0;
         for (Map.Entry<String, byte[]> value : values.entrySet()) {
@@ -55,20 +58,20 @@ public final class Headers {
         }
         if (bytes > BYTES_MAX) {
             throw new IllegalArgumentException(
-                    bytes + " bytes of headers are too much for one message; at most " + BYTES_MAX);
+                    "the headers of a message can have at most " + BYTES_MAX + " bytes, was " + bytes);
         }
         return new Headers(new LinkedHashMap<>(values));
     }
 
-    /** With one more text, in place of what has the same name. */
+    /** Returns a copy with this text header, which replaces any header of the same name. */
     public Headers with(String name, String value) {
         return with(name, value.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * With some more bytes, in place of what has the same name.
+     * Returns a copy with this binary header, which replaces any header of the same name.
      *
-     * @param value not to be changed any more
+     * @param value is not copied and must not be modified afterwards
      */
     public Headers with(String name, byte[] value) {
         Map<String, byte[]> more = new LinkedHashMap<>(values);
@@ -76,22 +79,22 @@ public final class Headers {
         return of(more);
     }
 
-    /** Whether there are none. */
+    /** Returns whether there are no headers. */
     public boolean isEmpty() {
         return values.isEmpty();
     }
 
-    /** The names, in order. */
+    /** Returns the names, in insertion order. */
     public Set<String> names() {
         return Collections.unmodifiableSet(values.keySet());
     }
 
-    /** The value of that name as a text; empty if there is none. */
+    /** Returns the value of a header, decoded as UTF-8; empty if there is no such header. */
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name)).map(value -> new String(value, StandardCharsets.UTF_8));
     }
 
-    /** A copy of the value of that name; empty if there is none. */
+    /** Returns a copy of the value of a header; empty if there is no such header. */
     public Optional<byte[]> bytes(String name) {
         return Optional.ofNullable(values.get(name)).map(byte[]::clone);
     }

@@ -4,23 +4,24 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * What became of the hook at one member: the program that its operator has run for what arrives ({@code banyan.receive.hook}).
+ * The result of one member's hook: the program that runs after a file or directory has arrived
+ * ({@code banyan.receive.hook}).
  *
- * @param exitCode of the program; empty as long as it runs, and if it was ended or could not run
- * @param output its last lines; where there is no exit code the last one says why
+ * @param exitCode the program's exit code; empty while it is running, or if it was killed or could not be started
+ * @param output the last lines of its output; if it ended without an exit code, the last line gives the reason
  */
 public record HookResult(State state, OptionalInt exitCode, List<String> output) {
     public HookResult {
         output = List.copyOf(output);
     }
 
-    /** How far it is. */
+    /** The states of a hook. */
     public enum State {
-        /** It runs, or waits for its turn; if the transfer has ended, nobody will hear how that ends. */
+        /** The hook is running or queued. If the transfer has already ended, the outcome will not be reported. */
         RUNNING,
-        /** It has ended with exit code 0. */
+        /** The hook exited with code 0. */
         WORKED,
-        /** It has ended with another one, was ended after its time limit, or could not run. */
+        /** The hook exited with another code, timed out, or could not be started. */
         FAILED
     }
 }

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** Values as one of Jackson's formats. */
+/** Encodes values as JSON or CBOR with Jackson. */
 final class JacksonCodec<T> implements TopicCodec<T> {
     private static final class Mappers {
         static final ObjectMapper JSON = built(JsonMapper.builder());

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.SortedMap;
 
 /**
- * A member of a group, as another one knows it.
+ * A member of a group.
  *
- * @param address of its control channel, {@code host:port}
- * @param since when its node was started, by the clock of its machine
- * @param labels {@code banyan.labels} of its configuration, by name
+ * @param address the {@code host:port} of its control channel
+ * @param since the start time of its node, by that node's clock
+ * @param labels its {@code banyan.labels}, by name
  */
 public record MemberInfo(String name, String address, Instant since, SortedMap<String, String> labels) {}

@@ -1,9 +1,9 @@
 package dev.banyan.overlay;
 
 /**
- * How far one member is with a file that it does not have yet.
+ * The progress of one recipient that has not completed a transfer.
  *
- * @param member its name
- * @param verifiedBytes bytes that it has, verified; 0 before it has begun
+ * @param member the recipient's name
+ * @param verifiedBytes the number of bytes that it has received and verified
  */
 public record MemberProgress(String member, long verifiedBytes) {}

@@ -4,31 +4,32 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What one member made of a transfer.
+ * The result of a transfer on one member.
  *
- * @param member its name
- * @param detail why it does not have the file; empty if it has
- * @param hook what became of its hook; empty if it runs none for the file
- * @param lackingBytes after a rehearsal: how much of the file it would have to get; empty if it is too old to say that, or behind a member that is
+ * @param member the member's name
+ * @param detail why the member does not have the file; empty on success
+ * @param hook the result of its hook; empty if it runs none for this transfer
+ * @param lackingBytes for a dry run, the number of bytes that the member would have to receive; empty otherwise, or if
+ *     the member or a relay is too old to report it
  */
 public record MemberResult(
         String member, Outcome outcome, String detail, Optional<HookResult> hook, OptionalLong lackingBytes) {
-    /** Of one that runs no hook. */
+    /** Creates a result without a hook. */
     public MemberResult(String member, Outcome outcome, String detail) {
         this(member, outcome, detail, Optional.empty(), OptionalLong.empty());
     }
 
-    /** The ways a transfer ends at a member. */
+    /** The outcomes of a transfer on a member. */
     public enum Outcome {
-        /** It has the whole file, verified. */
+        /** The member has the complete, verified file. */
         VERIFIED,
-        /** It could not store the file. */
+        /** The member could not store or apply the file. */
         FAILED,
-        /** It died or was cut off. */
+        /** The member crashed or was disconnected. */
         GONE,
-        /** It left the group. */
+        /** The member left the group. */
         LEFT,
-        /** The transfer was cancelled before it had the file. */
+        /** The transfer was cancelled before the member had the file. */
         CANCELLED
     }
 }

@@ -6,32 +6,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A figure of a node, under the name that {@code GET /metrics} of a node that is a process of its own gives it.
+ * A metric of a node, with the same name and meaning as in {@code GET /metrics} of a standalone node.
  *
- * @param name with its unit at the end, as Prometheus has it: {@code banyan_uptime_seconds}. That of a counter is without {@code _total}
- * @param kind how the values change
- * @param help what it tells, in a sentence
- * @param values one for each set of labels
+ * @param name the Prometheus name, ending with the unit, such as {@code banyan_uptime_seconds}; counters omit the
+ *     suffix {@code _total}
+ * @param kind the metric type
+ * @param help a one-sentence description
+ * @param values one value for each combination of labels
  */
 public record Metric(String name, Kind kind, String help, List<Value> values) {
     public Metric {
         values = List.copyOf(values);
     }
 
-    /** How values change. */
+    /** The metric types. */
     public enum Kind {
-        /** They go up and down. */
+        /** A value that can increase and decrease. */
         GAUGE,
-        /** They only grow until the node stops. */
+        /** A value that only increases until the node stops. */
         COUNTER,
-        /** They are 1, and the labels tell something. */
+        /** A constant value of 1 whose labels carry the information. */
         INFO
     }
 
     /**
-     * One value.
+     * One sample of a metric.
      *
-     * @param labels what tells it from others of the metric, by name
+     * @param labels the labels that distinguish it from the metric's other samples, by name
      */
     public record Value(SortedMap<String, String> labels, double value) {
         public Value {

@@ -1,13 +1,16 @@
 package dev.banyan.overlay;
 
 /**
- * Bounds of what a node sends and takes of files, over all its groups and transfers; {@link Overlay#limits(NodeLimits)} changes them.
- * Live topics are behind no limit. Bits per second on the wire, headers of links included; 0 for no limit, at most
- * {@value SendOptions#LIMIT_MAX}.
+ * A node's bandwidth limits for file transfers, shared by all its groups and transfers. Topics are never limited.
+ * Immutable; apply changes with {@link Overlay#limits(NodeLimits)}.
  *
- * @param upBitsPerSecond what all links that carry files send together; {@code banyan.link.up-limit}
- * @param downBitsPerSecond what they take together; {@code banyan.link.down-limit}
- * @param sourceBitsPerSecond what the node sends, within the first, of files whose source it is; {@code banyan.bulk.source-limit}
+ * <p>Rates are in bits per second and include frame headers. 0 means no limit. A rate that is negative or above
+ * {@value SendOptions#LIMIT_MAX} is rejected with an {@link IllegalArgumentException}.
+ *
+ * @param upBitsPerSecond the total send rate; {@code banyan.link.up-limit}
+ * @param downBitsPerSecond the total receive rate; {@code banyan.link.down-limit}
+ * @param sourceBitsPerSecond the send rate for transfers of which this node is the source, within the total send rate;
+ *     {@code banyan.bulk.source-limit}
  */
 public record NodeLimits(long upBitsPerSecond, long downBitsPerSecond, long sourceBitsPerSecond) {
     private static final NodeLimits NONE = new NodeLimits(0, 0, 0);
@@ -18,22 +21,22 @@ public record NodeLimits(long upBitsPerSecond, long downBitsPerSecond, long sour
         SendOptions.requireLimit("the source-limit of a node", sourceBitsPerSecond);
     }
 
-    /** No limit. */
+    /** Returns limits that restrict nothing. */
     public static NodeLimits none() {
         return NONE;
     }
 
-    /** With that bound of what all links that carry files send together. */
+    /** Returns a copy with this limit on the total send rate. */
     public NodeLimits withUp(long bitsPerSecond) {
         return new NodeLimits(bitsPerSecond, downBitsPerSecond, sourceBitsPerSecond);
     }
 
-    /** With that bound of what they take together. */
+    /** Returns a copy with this limit on the total receive rate. */
     public NodeLimits withDown(long bitsPerSecond) {
         return new NodeLimits(upBitsPerSecond, bitsPerSecond, sourceBitsPerSecond);
     }
 
-    /** With that bound of what the node sends as a source. */
+    /** Returns a copy with this limit on the transfers of which the node is the source. */
     public NodeLimits withSource(long bitsPerSecond) {
         return new NodeLimits(upBitsPerSecond, downBitsPerSecond, bitsPerSecond);
     }

@@ -20,9 +20,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traces transfers by the application's OpenTelemetry: {@code node.trace(new OpenTelemetryTracer(openTelemetry))}. Each member has a span
- * from when it hears of a transfer until it has the file or has failed. It is the child of the span of the member that told it. Needs
- * {@code io.opentelemetry:opentelemetry-api}.
+ * Traces transfers with the application's OpenTelemetry instance: {@code node.trace(new
+ * OpenTelemetryTracer(openTelemetry))}. Requires {@code io.opentelemetry:opentelemetry-api}.
+ *
+ * <p>Each member records one span, from the announcement of a transfer until it has the file or fails. The span's
+ * parent is the span of the member that forwarded the announcement.
  */
 public final class OpenTelemetryTracer implements TransferTracer {
     private static final String TRACEPARENT = "traceparent";
@@ -63,7 +65,7 @@ public final class OpenTelemetryTracer implements TransferTracer {
 
     private final Tracer tracer;
 
-    /** Spans go where that sends them. */
+    /** Creates a tracer that records its spans with this instance. */
     public OpenTelemetryTracer(OpenTelemetry openTelemetry) {
         this.tracer = openTelemetry.getTracer("dev.banyan.overlay");
     }

@@ -6,98 +6,111 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /**
- * A running node. It has an ActorSystem and threads of its own, also when it is embedded in an application. All methods may be
- * called from any thread.
+ * A running node. It has its own ActorSystem and threads, even when it is embedded in an application that uses Pekko.
+ * Thread-safe.
  *
- * <p>Stages of a node, its groups and its transfers complete on threads that no node needs for itself: what depends on them may block, and
- * may close the node.
+ * <p>The stages that a node, its groups and its transfers return complete on dedicated callback threads. Dependent
+ * actions may block, and may close the node.
  */
 public interface Overlay extends AutoCloseable {
     /**
-     * Starts a node. Returns when it listens; it joins its cluster in the background.
+     * Starts a node. This method returns when the node is listening; the node joins its cluster in the background.
      *
-     * @throws com.typesafe.config.ConfigException if a setting is missing or wrong; the message names key, value and file
-     * @throws OverlayException if the node cannot start: a port in use, a directory that cannot be written
+     * @throws com.typesafe.config.ConfigException if a setting is missing, unknown or invalid; the message names the
+     *     file, key and value
+     * @throws OverlayException if the node cannot start, for example because a port is in use or a directory is not
+     *     writable
      */
     static Overlay start(OverlaySettings settings) {
         return ServiceLoader.load(OverlayProvider.class, Overlay.class.getClassLoader())
                 .findFirst()
-                .orElseThrow(() -> new OverlayException(
-                        "no implementation of the overlay on the class path; add the banyan-overlay jar unchanged"))
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "no OverlayProvider found on the class path; add the banyan-overlay jar, including its META-INF/services"))
                 .start(settings);
     }
 
-    /** The node's name in its cluster. */
+    /** Returns the node's name, which is unique in its cluster. */
     String name();
 
-    /** {@code host:port} of the control channel; what other nodes name as a seed. */
+    /** Returns the {@code host:port} of the control channel, which other nodes can use as a seed. */
     String controlAddress();
 
-    /** {@code host:port} where links are accepted. */
+    /** Returns the {@code host:port} at which the node accepts links. */
     String dataAddress();
 
-    /** What this node may send and take of files now. */
+    /** Returns the node's current bandwidth limits. */
     NodeLimits limits();
 
     /**
-     * Changes what this node may send and take of files, also of those that are under way, until it stops: the next start goes by the
-     * configuration again. Who plans for its groups hears of its up-limit. A link that is not read at the moment, because it has
-     * brought more than the former down-limit, ends that wait before, 15 s at most.
+     * Changes the node's bandwidth limits, also for running transfers. The change lasts until the node stops; the next
+     * start uses the configured limits again.
+     *
+     * <p>The new up-limit is reported to the members that plan transfers. A link that is paused because it exceeded the
+     * previous down-limit first completes that pause, which lasts at most 15 s.
      *
      * @see NodeLimits#withUp
      */
     void limits(NodeLimits limits);
 
     /**
-     * What this node tells of itself now, with the names and meanings of {@code GET /metrics} of a node that is a process of its own. What
-     * concerns a group has the label {@code group}. {@link OverlayMetrics} hands it to Micrometer.
+     * Returns the node's current metrics, with the same names and meanings as in {@code GET /metrics} of a standalone
+     * node. Metrics of a group have the label {@code group}. {@link OverlayMetrics} exports them to Micrometer.
      *
-     * @return only the uptime while the node is in no group
+     * @return the metrics; only the uptime while the node is in no group
      */
     default CompletionStage<List<Metric>> metrics() {
-        throw new UnsupportedOperationException("this node has no metrics");
+        throw new UnsupportedOperationException("Overlay.metrics is not implemented");
     }
 
     /**
-     * Traces the transfers that begin from now on at this node, in all its groups. A transfer is traced over all hops if its source does so:
-     * each member that has a tracer too records its part.
+     * Traces the transfers that start on this node from now on, in all its groups. If the source traces a transfer,
+     * every member that has a tracer adds its part to the same trace.
      *
      * @see OpenTelemetryTracer
      */
     default void trace(TransferTracer tracer) {
-        throw new UnsupportedOperationException("this node does not trace");
+        throw new UnsupportedOperationException("Overlay.trace is not implemented");
     }
 
-    /** This node's place in the cluster now. */
+    /** Returns this node's current view of the cluster. */
     CompletionStage<ClusterView> cluster();
 
     /**
-     * Completes when this node has stopped; exceptionally, with an {@link OverlayException} that says why, if it had to stop by itself:
-     * another node has its name.
+     * Returns a stage that completes when this node has stopped. It fails with an {@link OverlayException} if the node
+     * had to stop itself, for example because another node has the same name.
      */
     CompletionStage<Done> ended();
 
     /**
-     * Joins a group, once per name; a second call returns the same group until that is left.
+     * Joins a group. Further calls with the same name return the same group until it is left.
      *
-     * @return completes when this node has its place in the group's tree: it has a parent, or is the root. A node that hears of no other
-     *     member within {@code banyan.membership.settle} is the root of a tree of its own until it does, so this tells nothing of others:
-     *     see {@link Group#awaitMembers}.
-     * @throws OverlayException if this is no name for a group, or the node has stopped
+     * @param group 1 to 64 letters, digits, '_' or '-', starting with a letter or digit
+     * @return a stage that completes when this node has a parent in the group's tree or is the root. A node that
+     *     discovers no other member within {@code banyan.membership.settle} becomes the root of its own tree, so
+     *     completion does not imply that other members exist; see {@link Group#awaitMembers}
+     * @throws OverlayException if the name is invalid, or the node has stopped
      */
     CompletionStage<Group> join(String group);
 
     /**
-     * Leaves all groups and the cluster gracefully, then stops: senders hear which of their files are here whole, children move away first,
-     * links close after what was sent on them. Files that are received half stay half: a node of the same name that receives into the same
-     * directory goes on with them, as after a crash. Blocks, at most about the sum of the leave time-outs. A second call waits for the first.
+     * Leaves all groups and the cluster gracefully, then stops the node. The node reports its completed transfers to
+     * their sources, lets its children move to other parents, and flushes its links.
+     *
+     * <p>Partial files remain on disk. A node with the same name and receive directory resumes them, as it would after
+     * a crash.
+     *
+     * <p>This method blocks for at most about the sum of the leave timeouts. A second call waits for the first one.
      */
     @Override
     void close();
 
     /**
-     * Ends this node as the death of its process would: sockets are reset, actors stop, nobody is told. For rehearsals and
-     * tests of what the others do then. Blocks until it is done: not for a thread of an ActorSystem, which may have to do it.
+     * Stops this node as if its process had died: it resets its sockets, stops its actors and notifies no other node.
+     * Use it to test failure handling.
+     *
+     * <p>This method blocks until the node has stopped. Do not call it on a thread of an ActorSystem, which may be
+     * needed for the shutdown.
      */
     void crash();
 }

@@ -4,19 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Something that happened to a node's place in a group's tree: a line of its journal. */
+/** An entry of a node's event log for one group; see {@link Group#events} and {@link Group#journal}. */
 public sealed interface OverlayEvent {
-    /** When, by the clock of this machine. */
+    /** Returns the time of the event, by this node's clock. */
     Instant at();
 
     /**
-     * The node has another parent, or none because it is the root now, or the parent that it took for lost is heard again.
+     * The node has a new parent, has become the root, or has regained a parent that it considered lost.
      *
-     * @param to the same as {@code from} when the old parent is heard again
-     * @param cause the reason, as in {@code PARENT_LOST}
-     * @param repair whether a loss made it necessary
-     * @param detached time without a parent; zero if the new link was open before the old one closed
-     * @param reason why it is this place; empty when the old parent is heard again
+     * @param from the previous parent, if any
+     * @param to the new parent; empty if the node is now the root, and equal to {@code from} if that parent was
+     *     regained
+     * @param cause the cause of the change, such as {@code PARENT_LOST}
+     * @param repair whether a failure forced the change
+     * @param rtt the round-trip time to the new parent
+     * @param delayToRoot the estimated one-way delay from the root
+     * @param detached the time without a parent; zero if the new link opened before the old one closed
+     * @param reason why the node chose this position; empty if the previous parent was regained
      */
     record ParentChanged(
             Instant at,
@@ -29,7 +33,7 @@ public sealed interface OverlayEvent {
             Duration detached,
             Optional<PlaceReason> reason)
             implements OverlayEvent {
-        /** A change that does not say why it is this place. */
+        /** Creates an event without a {@link PlaceReason}. */
         public ParentChanged(
                 Instant at,
                 Optional<String> from,
@@ -43,92 +47,98 @@ public sealed interface OverlayEvent {
         }
     }
 
-    /** The node lost its parent and looks for another. */
+    /** The node has lost its parent and is searching for another. */
     record Orphaned(Instant at, String lostParent, String cause, String detail) implements OverlayEvent {}
 
-    /** A child is attached. */
+    /** A child has attached to this node. */
     record ChildAttached(Instant at, String child) implements OverlayEvent {}
 
-    /** A child is gone or has moved. */
+    /** A child has failed, left or moved to another parent. */
     record ChildDetached(Instant at, String child, String reason) implements OverlayEvent {}
 
     /**
-     * A child is silent: frozen, cut off, or on a machine without time for it. If that lasts, its link is closed.
+     * A child has stopped responding: it is frozen, disconnected or overloaded. If this persists, its link is closed.
      *
-     * @param suspected false: it is heard again
+     * @param suspected {@code false} if the child is responding again
      */
     record ChildSuspected(Instant at, String child, boolean suspected) implements OverlayEvent {}
 
-    /** The node follows another root now, perhaps itself. */
+    /** The node's tree has a new root, which may be this node. */
     record RootChanged(Instant at, String root) implements OverlayEvent {}
 
-    /** A member is in the node's subtree (at the root: in the tree). */
+    /** A member has joined this node's subtree. On the root, the subtree is the whole tree. */
     record MemberAttached(Instant at, String member, String parent) implements OverlayEvent {}
 
-    /** A member is no longer in the node's subtree; at the root: it is struck from the roster. */
+    /** A member is no longer in this node's subtree. On the root, this means that it was evicted from the group. */
     record MemberDetached(Instant at, String member, String reason) implements OverlayEvent {}
 
-    /** The cluster downed this node, or it was in a splinter of it: the control plane is rebuilt while links and transfers go on. */
+    /**
+     * The node was downed, or was on the smaller side of a split cluster. It rebuilds its control plane while links and
+     * transfers continue.
+     */
     record ControlLost(Instant at, String cause) implements OverlayEvent {}
 
     /**
-     * The node is a member of the cluster again.
+     * The node has rejoined the cluster.
      *
-     * @param members members it knows now, itself included
-     * @param absence time since {@link ControlLost}
+     * @param members the number of nodes that it now knows, including itself
+     * @param absence the time since {@link ControlLost}
      */
     record ControlRestored(Instant at, int members, Duration absence) implements OverlayEvent {}
 
     /**
-     * A fault of this program had ended the group at this node, and the node joins it again.
+     * An internal error terminated the group on this node, and the node is rejoining it.
      *
-     * @param cause what the fault was; the log of the node has more
+     * @param cause a summary of the error; the node's log has the details
      */
     record GroupRebuilt(Instant at, String cause) implements OverlayEvent {}
 
     /**
-     * The tree is worse than it could be, since members do not fit together; files go everywhere in spite of it.
+     * The tree is less efficient than it could be, because members have incompatible settings or exceed a limit. Files
+     * still reach all members.
      *
-     * @param member with whom there is trouble, perhaps this node
-     * @param detail what is wrong and what to do
+     * @param member the affected member, which may be this node
+     * @param detail the problem and how to fix it
      */
     record TreeImpaired(Instant at, String member, String detail) implements OverlayEvent {}
 
     /**
-     * A stream stood still because of a receiver, which is waited for no longer: it gets a gap in place of what is released meanwhile.
+     * A slow receiver stalled a stream and is no longer waited for. It receives a gap in place of the messages that are
+     * released in the meantime.
      *
-     * @param receiver the child or parent, or this node, whose own subscriber it is then
+     * @param receiver a child, the parent, or this node if the receiver is a local subscription
      * @param publisher the node that publishes the stream
-     * @param stalled for how long the stream stood still
+     * @param stalled how long the stream was stalled
      */
     record ReceiverDemoted(Instant at, String receiver, String topic, String publisher, Duration stalled)
             implements OverlayEvent {}
 
     /**
-     * A stream stands still because of a receiver, and all wait for it, since to block is its policy or that of a member below it. Told
-     * once for each standstill, by every node on the way up from the receiver, as far as the publisher or the root.
+     * A slow receiver is stalling a stream and is still waited for, because it or a member below it has the policy
+     * {@link SlowPolicy#BLOCK}. Each ancestor of the receiver, up to the publisher or the root, reports this once per
+     * stall.
      *
-     * @param receiver the child, or this node, whose own subscriber it is then
+     * @param receiver a child, or this node if the receiver is a local subscription
      * @param publisher the node that publishes the stream
-     * @param stalled for how long the stream has stood still, at least
+     * @param stalled a lower bound on how long the stream has been stalled
      */
     record ReceiverBlocks(Instant at, String receiver, String topic, String publisher, Duration stalled)
             implements OverlayEvent {}
 
-    /** A subscriber of this node was too slow, and its subscription is to be ended then. */
+    /** A local subscription with the policy {@link SlowPolicy#DISCONNECT} was too slow and has been terminated. */
     record SubscriberCut(Instant at, String topic, String publisher) implements OverlayEvent {}
 
-    /** A neighbour waits for this node no longer: it was too slow, or members below it were. */
+    /** A neighbour has stopped waiting for this node, because this node or a member below it was too slow. */
     record DemotedHere(Instant at, String neighbour, String topic, String publisher) implements OverlayEvent {}
 
     /**
-     * Something of the live streams found no room at this node.
+     * A stream, topic or similar resource was refused because this node has reached a limit.
      *
-     * @param what as in {@code stream prices/node-3@.../1}
-     * @param setting that bounds it, below {@code banyan.live}
+     * @param what the refused resource, such as {@code stream prices/node-3@.../1}
+     * @param setting the setting that defines the limit, relative to {@code banyan.live}
      */
     record LiveRefused(Instant at, String what, String setting) implements OverlayEvent {}
 
-    /** The consumer was too slow: that many events before this one were dropped. */
+    /** The consumer of {@link Group#events} was too slow, and {@code count} events were dropped at this point. */
     record Missed(Instant at, long count) implements OverlayEvent {}
 }

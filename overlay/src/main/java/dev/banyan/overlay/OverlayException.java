@@ -2,16 +2,19 @@ package dev.banyan.overlay;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something a caller asked for cannot be done; the message says what failed, with which value, and what to do next. */
+/**
+ * A requested operation failed. The message states what failed, the offending value, and what to do next. Its wording
+ * may change between versions.
+ */
 public final class OverlayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param message for people */
+    /** Creates an exception with a message for the user. */
     public OverlayException(String message) {
         super(message);
     }
 
-    /** @param message for people */
+    /** Creates an exception with a message for the user and its cause. */
     public OverlayException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

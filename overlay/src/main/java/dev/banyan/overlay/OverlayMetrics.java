@@ -20,25 +20,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Hands what a node tells of itself ({@link Overlay#metrics}) to Micrometer. Its registry for Prometheus gives each metric the name that
- * {@code GET /metrics} of a node that is a process of its own has for it. In a Spring Boot service a bean of this type is enough. Needs
- * {@code io.micrometer:micrometer-core}.
+ * Exports a node's {@linkplain Overlay#metrics metrics} to Micrometer. In a Prometheus registry, they have the same
+ * names as in {@code GET /metrics} of a standalone node. In Spring Boot, it is enough to declare a bean of this type.
+ * Requires {@code io.micrometer:micrometer-core}. Thread-safe.
  *
- * <p>Meters of a group that the node joins later come when a registry next reads the others. All go when the node has stopped. Any thread.
+ * <p>The meters of a group that the node joins later are registered at the next scrape. All meters are removed when the
+ * node stops.
  */
 public final class OverlayMetrics implements MeterBinder {
-    /** A registry reads one meter after the other, and all are to tell of one moment. */
+    /** A registry reads meters one by one; reads within this time share one snapshot. */
     private static final Duration SAME_MOMENT = Duration.ofMillis(500);
 
-    /** Longest wait for a node that is too busy to answer; then what it told last counts. */
+    /** The timeout for a snapshot. If the node is too busy to respond, the previous snapshot is used. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** Micrometer wants to know units apart from the name. */
+    /** Micrometer expects the unit separately from the name. */
     private static final List<String> UNITS = List.of("bytes", "seconds");
 
     private record Key(String metric, SortedMap<String, String> labels) {}
 
-    /** @param meters that show this node there; only under the lock of the owner */
+    /** The meters of this node in one registry; guarded by the lock of the enclosing object. */
     private record Registration(MeterRegistry registry, Map<Key, Meter> meters) {}
 
     private final Overlay node;
@@ -50,12 +51,16 @@ public final class OverlayMetrics implements MeterBinder {
     private volatile Map<Key, Double> values = Map.of();
     private boolean over;
 
-    /** The metrics of that node. */
+    /** Creates a binder for the metrics of a node. */
     public OverlayMetrics(Overlay node) {
         this(node, Tags.empty());
     }
 
-    /** @param tags that all meters have besides; they tell the nodes of an application apart that has several */
+    /**
+     * Creates a binder that adds tags to all meters.
+     *
+     * @param tags additional tags, for example to distinguish several nodes in one application
+     */
     public OverlayMetrics(Overlay node, Iterable<Tag> tags) {
         this.node = node;
         this.tags = Tags.of(tags);
@@ -74,7 +79,7 @@ public final class OverlayMetrics implements MeterBinder {
         return values.getOrDefault(key, Double.NaN);
     }
 
-    /** Has the node tell how it stands, unless it just did. Waits while it is the first to ask. */
+    /** Refreshes the snapshot unless it is recent. Only the thread that starts the refresh waits for it. */
     private void ask() {
         CompletableFuture<?> answer;
         synchronized (asking) {
@@ -89,7 +94,7 @@ public final class OverlayMetrics implements MeterBinder {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // What it told last counts.
+            // The previous snapshot remains valid.
         }
     }
 

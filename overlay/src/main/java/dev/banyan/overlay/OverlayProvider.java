@@ -1,7 +1,7 @@
 package dev.banyan.overlay;
 
-/** How {@link Overlay#start} finds its implementation; a service of {@link java.util.ServiceLoader}. */
+/** The {@link java.util.ServiceLoader} service through which {@link Overlay#start} finds its implementation. */
 public interface OverlayProvider {
-    /** Starts a node; throws as {@link Overlay#start} says. */
+    /** Starts a node; see {@link Overlay#start} for the exceptions. */
     Overlay start(OverlaySettings settings);
 }

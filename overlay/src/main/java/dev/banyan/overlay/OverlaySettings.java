@@ -9,50 +9,57 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Settings of a node: a configuration in which every key of {@code banyan} has its default from reference.conf. Immutable. Values, and
- * keys of {@code banyan} that are no settings, are refused by {@link Overlay#start}.
+ * The settings of a node, with defaults from {@code reference.conf}. Immutable. Invalid values and unknown keys below
+ * {@code banyan} are rejected by {@link Overlay#start}, not by this class.
  *
- * @param config the whole configuration. Its section {@code pekko} is the application's and does not apply to the node, except for keys
- *     set by {@link #with}; {@code banyan.pekko} configures the node's own Pekko
+ * @param config the whole configuration. Its {@code pekko} section belongs to the application and does not apply to the
+ *     node, except for keys set by {@link #with}; {@code banyan.pekko} configures the node's own ActorSystem
  */
 public record OverlaySettings(Config config) {
-    /** What {@code application.conf}, system properties and the defaults say. Any thread, whatever its class loader. */
+    /**
+     * Loads settings from system properties, {@code application.conf} and the defaults, in that order of precedence.
+     * This works on any thread, regardless of its context class loader.
+     */
     public static OverlaySettings load() {
         return new OverlaySettings(ConfigFactory.load(ApplicationLoader.find()));
     }
 
-    /** This configuration before the defaults; for settings read from a file. */
+    /** Returns the settings in {@code config}, with those of {@link #load} as the fallback. */
     public static OverlaySettings of(Config config) {
         return new OverlaySettings(config.withFallback(load().config()).resolve());
     }
 
-    /** With that name, unique in its cluster. */
+    /** Returns a copy with this node name, which must be unique in the cluster. */
     public OverlaySettings withName(String name) {
         return with("banyan.name", name);
     }
 
     /**
-     * With these nodes to join the cluster at, each {@code host:port}. Give all nodes the same list in the same order: the first of them
-     * founds the cluster if none of the others answers, also when it is started again. None makes this node found a cluster of its own.
+     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first seed founds
+     * the cluster if no other seed responds, also after a restart. With an empty list, this node founds its own
+     * cluster.
+     *
+     * @param seeds control addresses, each as {@code host:port}
      */
     public OverlaySettings withSeeds(List<String> seeds) {
         return with("banyan.seed-nodes", seeds);
     }
 
     /**
-     * With this address to listen on, {@code banyan.control.host} and {@code banyan.link.host}, at which the others must reach this node.
-     * Without it only nodes of the same machine do.
+     * Returns a copy that listens on this address for both the control channel and links ({@code banyan.control.host}
+     * and {@code banyan.link.host}). Other nodes must be able to reach it. The default is the loopback address.
      */
     public OverlaySettings withHost(String host) {
         return with("banyan.control.host", host).with("banyan.link.host", host);
     }
 
     /**
-     * With another value for a key.
+     * Returns a copy with one setting changed.
      *
-     * @param value a string, number, boolean, enum constant, {@link Duration} below 292 years, {@link java.nio.file.Path}, {@link
-     *     java.io.File}, {@link java.net.URI}, {@link java.net.InetAddress} or {@link java.net.InetSocketAddress}; or a collection, array or
-     *     map of these
+     * @param key the full key, such as {@code banyan.tree.fan-out}
+     * @param value a string, number, boolean, enum constant, {@link Duration} below 292 years,
+     *     {@link java.nio.file.Path}, {@link java.io.File}, {@link java.net.URI}, {@link java.net.InetAddress} or
+     *     {@link java.net.InetSocketAddress}; or a collection, array or map of these
      * @throws com.typesafe.config.ConfigException if the value is of another type
      */
     public OverlaySettings with(String key, Object value) {

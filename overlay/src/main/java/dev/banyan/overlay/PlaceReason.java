@@ -5,17 +5,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a node has its place in the tree, as it knew when it decided. Later versions may have other words for {@code basis} and {@code
- * verdict}.
+ * Why a node chose its position in the tree, based on what it knew at the time. Later versions may add or change values
+ * of {@code basis} and {@link Option#verdict}.
  *
- * @param basis what spoke for the place. With a parent: LEAST_COST (of those with a free slot the parent cost least), FREED (the parent cost
- *     least, and had a free slot by the time it was asked), TOOK_OVER (the place of {@code other}, which moves below the node), EXCHANGED (the
- *     place of {@code other}, which gets the one that the node leaves), ADVISED (somebody had named the parent). At a root: FOUNDED (it knew no
- *     older member), HEIR (it was the heir of the last root), RANK (it ranks above the root {@code other}), OLDEST (no older member answered)
- * @param other whom the basis names
- * @param cost of the place, for each member of the node's subtree: the delay from the root and a part of the delay of the node's own link; zero
- *     at a root
- * @param turnedDown who was weighed and did not become the parent, the cheapest first; at most 8
+ * <p>For a node with a parent, {@code basis} is one of:
+ *
+ * <ul>
+ *   <li>{@code LEAST_COST}: the parent had the lowest cost among the members with a free slot.
+ *   <li>{@code FREED}: the parent had the lowest cost, and a slot had become free when it was asked.
+ *   <li>{@code TOOK_OVER}: the node displaced {@code other}, which became its child.
+ *   <li>{@code EXCHANGED}: the node swapped positions with {@code other}.
+ *   <li>{@code ADVISED}: another member recommended the parent.
+ * </ul>
+ *
+ * <p>For a root, it is one of:
+ *
+ * <ul>
+ *   <li>{@code FOUNDED}: the node knew no older member.
+ *   <li>{@code HEIR}: the node was the successor of the previous root.
+ *   <li>{@code RANK}: the node outranks the root {@code other}.
+ *   <li>{@code OLDEST}: no older member responded.
+ * </ul>
+ *
+ * @param basis the deciding reason
+ * @param other the member that the basis refers to, if any
+ * @param cost the cost of the position per member of the node's subtree: the delay from the root plus a fraction of the
+ *     delay of the node's own link; zero for a root
+ * @param turnedDown up to 8 rejected candidates, cheapest first
  */
 public record PlaceReason(String basis, Optional<String> other, Duration cost, List<Option> turnedDown) {
     public PlaceReason {
@@ -23,14 +39,22 @@ public record PlaceReason(String basis, Optional<String> other, Duration cost, L
     }
 
     /**
-     * A possible parent.
+     * A rejected candidate parent. The {@code verdict} is one of:
      *
-     * @param verdict what spoke against it: FORMER (it was the parent, and the new one is enough better), COSTS_MORE, FULL (it had no free
-     *     slot), TOO_LITTLE_GAIN (it does not save enough for a move), REFUSED (it had refused, or was silent when it was asked), BELOW (it is
-     *     below the node, or about to be), WORSE_ROOT (it follows a root that ranks below the node) or NOT_ATTACHED (it had no way to the root
-     *     itself, or the way to it was not measured)
-     * @param rtt round trip to it; zero if unknown
-     * @param delayToRoot one-way delay from the root to the node by way of it
+     * <ul>
+     *   <li>{@code FORMER}: it was the previous parent, and the new one is sufficiently better.
+     *   <li>{@code COSTS_MORE}: its cost was higher.
+     *   <li>{@code FULL}: it had no free slot.
+     *   <li>{@code TOO_LITTLE_GAIN}: the saving did not justify a move.
+     *   <li>{@code REFUSED}: it refused the request or did not respond.
+     *   <li>{@code BELOW}: it is in the node's subtree, or about to be.
+     *   <li>{@code WORSE_ROOT}: its root has a lower rank than the node.
+     *   <li>{@code NOT_ATTACHED}: it had no path to the root, or its round-trip time had not been measured.
+     * </ul>
+     *
+     * @param verdict why the candidate was rejected
+     * @param rtt the round-trip time to the candidate; zero if unknown
+     * @param delayToRoot the one-way delay from the root to the node through this candidate
      */
     public record Option(String member, String verdict, Duration rtt, Duration delayToRoot, Duration cost) {}
 }

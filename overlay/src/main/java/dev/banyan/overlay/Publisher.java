@@ -8,73 +8,80 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * Says something on a topic. All methods may be called from any thread; what one thread publishes keeps its order. No method blocks.
+ * Publishes messages to a topic. Thread-safe; the messages of one thread keep their order. No method blocks.
  *
- * <p>Encoded messages wait in {@code banyan.topic.publish-buffer} until they are in this node's log. That log has room for
- * {@code banyan.live.window} bytes that some member still lacks, so a publisher is as slow as the slowest member that is waited for.
+ * <p>Encoded messages wait in a buffer of {@code banyan.topic.publish-buffer} bytes until they enter this node's log.
+ * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
+ * that is waited for limits the publisher's rate.
  *
- * <p>Stages complete on one of a few threads that all topics of a JVM share, in the order of the messages. What depends on them and
- * blocks belongs on an executor of its own: use the {@code Async} methods.
+ * <p>Stages complete in message order, on a small thread pool that all topics in the JVM share. Run blocking actions on
+ * your own executor, with the {@code Async} methods of {@link CompletionStage}.
  *
- * @param <T> the values
+ * @param <T> the type of the message values
  */
 public interface Publisher<T> {
-    /** Names this publisher to the subscribers. */
+    /** Returns the ID by which subscribers know this publisher. */
     PublisherId id();
 
     /** Publishes a value without headers; see {@link #publish(Object, Headers)}. */
     CompletionStage<Receipt> publish(T value);
 
     /**
-     * Publishes a value.
+     * Publishes a value with headers.
      *
-     * @return completes when the message has got as far as the options say. Fails with an {@link OverlayException} at once, and nothing
-     *     is published, if the value cannot be encoded, is longer than a quarter of {@code banyan.live.window}, the buffer is full,
-     *     too many receipts are waited for, or the publisher is closed. Fails later, and the message may reach others all the same, if
-     *     the receipt does not come in time or the publisher fails.
+     * @return a stage that completes when the message is acknowledged according to {@link PublisherOptions#ack}. It
+     *     fails immediately with an {@link OverlayException}, and nothing is published, if the value cannot be encoded
+     *     or is longer than a quarter of {@code banyan.live.window}, the buffer is full, too many acknowledgements are
+     *     pending, or the publisher is closed. It fails later if the acknowledgement times out or the publisher fails;
+     *     subscribers may then still receive the message
      */
     CompletionStage<Receipt> publish(T value, Headers headers);
 
-    /** Publishes a value without headers if there is room; see {@link #tryPublish(Object, Headers)}. */
+    /** Publishes a value without headers unless the buffer is full; see {@link #tryPublish(Object, Headers)}. */
     boolean tryPublish(T value);
 
     /**
-     * Publishes a value if there is room in the buffer.
+     * Publishes a value with headers unless the buffer is full.
      *
-     * @return false: there was no room and nothing is published
+     * @return {@code false} if the buffer is full and nothing was published
      * @throws OverlayException if the value cannot be encoded or is too long, or the publisher is closed or has failed
      */
     boolean tryPublish(T value, Headers headers);
 
     /**
-     * Publishes what a stream brings, as fast as the members take it. When the stream ends, this publisher is closed.
+     * Returns a sink that publishes its elements with back-pressure. It closes this publisher when the stream ends.
      *
-     * @return completes when the stream has completed and {@link #close} has; exceptionally if the stream fails, a value cannot be
-     *     published, or this publisher is closed before
+     * @return a sink whose materialized stage completes when the stream and {@link #close} have completed. The stage
+     *     fails if the stream fails, a value cannot be published, or this publisher is closed first
      */
     Sink<T, CompletionStage<Done>> sink();
 
     /**
-     * Publishes what a stream brings, as fast as the members take it, and passes on one receipt per message, in order. It takes nothing
-     * more while as many receipts are waited for, or are not taken, as {@code banyan.live.receipt-limit} allows. When the stream ends,
-     * this publisher is closed, and the flow completes behind the last receipt. It fails, and the publisher is closed, if the stream fails, a
-     * value cannot be published, a receipt does not come in time, or this publisher is closed before. Do not use {@link #publish}
-     * meanwhile: the receipts share that limit.
+     * Returns a flow that publishes its elements with back-pressure and emits one receipt per message, in order. It
+     * stops pulling while {@code banyan.live.receipt-limit} receipts are pending or unconsumed. Do not call
+     * {@link #publish} at the same time, because its receipts count against the same limit.
+     *
+     * <p>When the stream ends, the flow closes this publisher and completes after the last receipt. It fails, and
+     * closes the publisher, if the stream fails, a value cannot be published, an acknowledgement times out, or this
+     * publisher is closed first.
      */
     Flow<T, Receipt, NotUsed> flow();
 
     /**
-     * Waits until so many members subscribe, this one included if it does.
+     * Waits until at least {@code count} members subscribe to the topic, including this node if it does.
      *
-     * @return fails with an {@link OverlayException} that names how many there are, if they do not within that time
+     * @param atMost the timeout
+     * @return a stage that fails on timeout with an {@link OverlayException} that states the current number of
+     *     subscribers
      */
     CompletionStage<Done> awaitSubscribers(int count, Duration atMost);
 
     /**
-     * Publishes nothing more. A second call returns the same stage.
+     * Closes this publisher. A second call returns the same stage.
      *
-     * @return completes when all that was published has got as far as the options say; fails if it does not within the timeout of
-     *     receipts, though it may still do so
+     * @return a stage that completes when all published messages are acknowledged according to
+     *     {@link PublisherOptions#ack}. It fails after {@link PublisherOptions#timeout}; the messages may then still be
+     *     delivered
      */
     CompletionStage<Done> close();
 }

@@ -1,11 +1,11 @@
 package dev.banyan.overlay;
 
 /**
- * Names a publisher, cluster-wide. What it says is numbered from 1.
+ * Identifies a publisher within the cluster.
  *
- * @param node name of its node
- * @param life grows with every start of a node of that name
- * @param number tells the publishers of one life of a node apart
+ * @param node the name of the publisher's node
+ * @param life the node's incarnation, which increases with every start of a node of that name
+ * @param number distinguishes the publishers of one incarnation
  */
 public record PublisherId(String node, long life, int number) {
     @Override

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a publisher works. Immutable.
+ * Options for a {@link Publisher}. Immutable.
  *
- * @param ack when a message counts as done
- * @param timeout how long a receipt is waited for; empty: 30 s
- * @param receivers names and labels of the members whose subscriptions deliver the messages; empty: all
+ * @param ack when a message is acknowledged
+ * @param timeout the timeout for an acknowledgement, above zero and at most 365 days; empty for
+ *     {@code banyan.topic.receipt-timeout}, 30 s by default
+ * @param receivers the names and labels of the members whose subscriptions deliver the messages; empty for all members
  */
 public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String> receivers) {
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
@@ -20,52 +21,61 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
     public PublisherOptions {
         timeout.ifPresent(atMost -> {
             if (atMost.isNegative() || atMost.isZero() || atMost.compareTo(TIMEOUT_MAX) > 0) {
-                throw new IllegalArgumentException("the timeout of a receipt must be above zero and at most "
+                throw new IllegalArgumentException("the acknowledgement timeout must be above zero and at most "
                         + Durations.text(TIMEOUT_MAX) + ", was " + Durations.text(atMost));
             }
         });
         receivers = List.copyOf(receivers);
     }
 
-    /** For all members that subscribe. */
+    /** Creates options that address all subscribing members. */
     public PublisherOptions(Ack ack, Optional<Duration> timeout) {
         this(ack, timeout, List.of());
     }
 
-    /** Messages are done when they are sent. */
+    /** Returns options with {@link Ack#SENT} and the default timeout that address all subscribing members. */
     public static PublisherOptions defaults() {
         return DEFAULTS;
     }
 
-    /** With messages that are done when that is so. */
+    /** Returns a copy with this acknowledgement mode. */
     public PublisherOptions withAck(Ack when) {
         return new PublisherOptions(when, timeout, receivers);
     }
 
-    /** With receipts that are waited for so long. */
+    /**
+     * Returns a copy with this timeout for acknowledgements.
+     *
+     * @throws IllegalArgumentException if the timeout is zero, negative or longer than 365 days
+     */
     public PublisherOptions withTimeout(Duration atMost) {
         return new PublisherOptions(ack, Optional.of(atMost), receivers);
     }
 
     /**
-     * With messages that only these members deliver. A label such as {@code role=web} stands for the members that have it when they read a
-     * message. The messages still travel to all members that subscribe, and receipts count all of these.
+     * Returns a copy whose messages are delivered only on these members. A label such as {@code role=web} selects the
+     * members that have it when they read a message. The messages still travel to all subscribing members, and
+     * acknowledgements count all of them.
      *
-     * @param namesAndLabels {@link Topic#publisher(PublisherOptions)} fails if one of them stands for no member
-     * @throws IllegalArgumentException if there is none
+     * @param namesAndLabels member names and labels; {@link Topic#publisher(PublisherOptions)} fails if one of them
+     *     matches no member
+     * @throws IllegalArgumentException if the collection is empty
      */
     public PublisherOptions withReceivers(Collection<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
-            throw new IllegalArgumentException("no receiver is named; to publish to all members leave them out");
+            throw new IllegalArgumentException(
+                    "the list of recipients is empty; to publish to all members, do not call withReceivers");
         }
         return new PublisherOptions(ack, timeout, Selector.replaceNames(receivers, namesAndLabels));
     }
 
     /**
-     * With messages that only members that match the selector deliver. With {@link #withReceivers}, a member must meet both. The publisher
-     * resolves the selector to names, at most one second before it publishes a message.
+     * Returns a copy whose messages are delivered only on members that match the selector. Combined with
+     * {@link #withReceivers}, a member must match both. The publisher resolves the selector to names at most one second
+     * before it publishes a message.
      *
-     * @param selector {@link Topic#publisher(PublisherOptions)} fails if no member matches it. If none matches later, nobody delivers the messages
+     * @param selector {@link Topic#publisher(PublisherOptions)} fails if no member matches it. If none matches later,
+     *     the messages are not delivered anywhere
      */
     public PublisherOptions withSelector(Selector selector) {
         return new PublisherOptions(ack, timeout, selector.restrict(receivers));

@@ -5,10 +5,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The answers to one question, and why some members have none.
+ * The responses to one query, with the reasons for failed responses.
  *
- * @param failures by member, why its responder failed or its answer could not be decoded. These members are also in
- *     {@link GatheredAnswers#without}. A failure at an older node, or relayed by one, is only there
+ * @param failures by member name, why the responder failed or its response could not be decoded. These members are also
+ *     listed in {@link GatheredAnswers#without}. A failure on an older node, or relayed by one, is listed only there
+ * @param <A> the type of the responses
  */
 public record QueryResult<A>(GatheredAnswers<A> answers, SortedMap<String, String> failures) {
     public QueryResult {

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Questions of one kind to all members of a group: who has this file, how full is your disk. All methods may be called from any thread.
+ * Sends queries of one kind to the members of a group, and responds to them. Thread-safe.
  *
  * <pre>{@code
  * Questions<String, Long> space = group.questions("space", TopicCodec.text(), TopicCodec.json(Long.class));
@@ -15,28 +15,30 @@ import java.util.function.Function;
  * space.ask("/var", Duration.ofSeconds(1)).thenAccept(answers -> System.out.println(answers.byMember()));
  * }</pre>
  *
- * @param <Q> the questions
- * @param <A> the answers
+ * @param <Q> the type of the queries
+ * @param <A> the type of the responses
  */
 public interface Questions<Q, A> {
-    /** Asks all members, this one included; see {@link #ask(Object, Duration, List)}. */
+    /** Queries all members, including this node; see {@link #ask(Object, Duration, List)}. */
     default CompletionStage<GatheredAnswers<A>> ask(Q question, Duration atMost) {
         return ask(question, atMost, List.of());
     }
 
     /**
-     * Asks members. Answers are gathered on their way, so that also thousands are no load for this node.
+     * Queries the selected members. Responses are aggregated along the tree, so this node receives them only from its
+     * neighbours, even in a large group.
      *
-     * @param atMost how long to wait for the last answer; 1 ms to 1 hour
-     * @param members names, or labels such as {@code role=web}; empty: all
-     * @return completes when all have answered or the time is over, with what has come
-     * @throws OverlayException if the question is longer than {@code banyan.state.value-limit}, no member has the label or the name,
-     *     or this node has left the group
+     * @param atMost the timeout; 1 ms to 1 hour
+     * @param members member names, or labels such as {@code role=web}; empty for all members
+     * @return a stage that completes when all members have responded, or at the timeout with the responses received so
+     *     far
+     * @throws OverlayException if the encoded query is longer than {@code banyan.state.value-limit}, the timeout is out
+     *     of range, a name or label matches no member, or this node has left the group
      */
     CompletionStage<GatheredAnswers<A>> ask(Q question, Duration atMost, List<String> members);
 
     /**
-     * Asks the members that match a selector; see {@link #ask(Object, Duration, List)}.
+     * Queries the members that match a selector; otherwise like {@link #ask(Object, Duration, List)}.
      *
      * @throws OverlayException also if no member matches
      */
@@ -44,21 +46,24 @@ public interface Questions<Q, A> {
         return ask(question, atMost, selector.restrict(List.of()));
     }
 
-    /** As {@link #ask(Object, Duration, List)}, and also tells a responder that failed from a member that has none. */
+    /**
+     * Like {@link #ask(Object, Duration, List)}, but also distinguishes failed responders from members that have none.
+     */
     default CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
         return ask(question, atMost, members).thenApply(answers -> new QueryResult<>(answers, new TreeMap<>()));
     }
 
     /**
-     * Answers such questions from now on.
+     * Registers this node's responder for queries of this kind.
      *
-     * @param how finds the answer. The node calls it for up to 8 questions at a time, on threads where it may block. If it throws, the node
-     *     logs that and has no answer; {@link #query} reports the message of an {@link OverlayException}, and the class of any other
-     * @return ends that
-     * @throws OverlayException if somebody at this node does already
+     * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
+     *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an
+     *     {@link OverlayException}, and the class of any other exception
+     * @return a handle that unregisters the responder when it is closed
+     * @throws OverlayException if this node already has a responder for this kind of query
      */
     AutoCloseable answer(Function<Q, A> how);
 
-    /** As {@link #answer}, for answers that take time: {@code how} is called at once, on a thread that it must not block. */
+    /** Like {@link #answer}, but for asynchronous responders. {@code how} is called immediately and must not block. */
     AutoCloseable answerLater(Function<Q, CompletionStage<A>> how);
 }

@@ -3,14 +3,17 @@ package dev.banyan.overlay;
 import java.util.List;
 
 /**
- * Says that a message has got as far as its publisher asked for.
+ * The acknowledgement of a published message.
  *
- * @param number of the message
- * @param ack how far it got
- * @param members that subscribe and have the message: it is at their node, where a subscription may still have to read it; who was too slow
- *     ({@link SlowPolicy#DEMOTE}) counts again when it reads on; 0 if it is only sent
- * @param departed members that were given up since it was published, oldest first: they may lack it; none if it is only sent
- * @param rootChanged whether the tree had another root meanwhile: members that were lost with the former one are not among the departed
+ * @param number the message's sequence number within its publisher
+ * @param ack the acknowledgement mode that was satisfied
+ * @param members the number of subscribing members whose node has received the message; their subscriptions may not
+ *     have read it yet. A demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. 0 for
+ *     {@link Ack#SENT}
+ * @param departed the members that have not been waited for since the message was published and may lack it, oldest
+ *     first. Empty for {@link Ack#SENT}
+ * @param rootChanged whether the tree's root changed in the meantime. Members that were lost together with the previous
+ *     root are not listed in {@code departed}
  */
 public record Receipt(
         String topic,
@@ -24,20 +27,20 @@ public record Receipt(
         departed = List.copyOf(departed);
     }
 
-    /** Why a member does not count any more. */
+    /** The reason why a member is no longer waited for. */
     public enum Cause {
-        /** It left, or its process ended. */
+        /** The member left the group, or its process ended. */
         LEFT,
-        /** It had no way to the root of the tree for too long. */
+        /** The member was evicted because it was disconnected from the root for too long. */
         STRUCK,
-        /** It was too slow for this topic. */
+        /** The member was too slow for this topic. */
         DEMOTED
     }
 
     /**
-     * A member that does not count any more.
+     * A member that is no longer waited for.
      *
-     * @param member its name
+     * @param member the member's name
      */
     public record Departed(String member, Cause cause) {}
 }

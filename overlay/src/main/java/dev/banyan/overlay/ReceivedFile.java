@@ -8,24 +8,24 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A file or a directory that arrived.
+ * A received file or directory.
  *
- * @param transfer names the transfer
- * @param source the node that sent it
- * @param path where it is; complete, verified, synced to disk. The path of a directory is a link to its newest version: {@link Path#toRealPath} is this
- *     version, and stays it
- * @param bytes its size; that of a directory includes its table of names
+ * @param transfer the ID of the transfer
+ * @param source the name of the node that sent it
+ * @param path its location; the content is complete, verified and synced to disk. For a directory, this is a symbolic
+ *     link to the current version; use {@link Path#toRealPath} for a path that later releases do not change
+ * @param bytes its size in bytes; for a directory, this includes the manifest
  * @param isDirectory whether it is a directory
  */
 public record ReceivedFile(String transfer, String source, Path path, long bytes, boolean isDirectory) {
-    /** A file that arrived. */
+    /** Creates a received file that is not a directory. */
     public ReceivedFile(String transfer, String source, Path path, long bytes) {
         this(transfer, source, path, bytes, false);
     }
 
     /**
-     * Its bytes, in order, with each materialization. No byte comes before all of the file has been verified. Fails, as reading the
-     * file would, once it has been removed; begins with another file if a newer one has taken its name. A directory has none.
+     * Returns a source that reads the verified file from {@link #path} on each materialization. The source fails if the
+     * file has been deleted or is a directory. If a later transfer has replaced the file, it reads the new one.
      */
     public Source<ByteString, CompletionStage<IOResult>> content() {
         return FileIO.fromPath(path);

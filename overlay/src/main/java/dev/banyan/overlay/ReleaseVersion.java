@@ -3,19 +3,19 @@ package dev.banyan.overlay;
 import java.time.Instant;
 
 /**
- * A version of a received directory at one member.
+ * A version of a received directory on one member.
  *
- * @param name under which the directory is there
- * @param version its ID in 64 hexadecimal digits, which covers names, metadata and contents. The ID of a version that only older nodes
- *     have received does not cover the contents
- * @param isPresent whether the name stands for this version
- * @param before the version that it replaced; empty if it was the first
- * @param transfer that brought it
- * @param source node that sent it
- * @param bytes of all files together
- * @param names of files, directories and links in it
- * @param hasOwners whether files have the owners of the originals
- * @param since when it came; of a former version when it was replaced
+ * @param name the directory's name
+ * @param version the version ID: 64 hexadecimal digits that cover names, metadata and contents. The ID of a version
+ *     that only nodes of build 00ab4d57 have received does not cover the contents
+ * @param isPresent whether this is the current version
+ * @param before the ID of the version that it replaced; empty for the first version
+ * @param transfer the ID of the transfer that delivered it
+ * @param source the name of the node that sent it
+ * @param bytes the total size of its files, in bytes
+ * @param names the number of files, directories and symbolic links in it
+ * @param hasOwners whether the files have the owners of the originals
+ * @param since when it became the current version; for a previous version, when it was replaced
  */
 public record ReleaseVersion(
         String name,

@@ -3,8 +3,8 @@ package dev.banyan.overlay;
 import java.time.Duration;
 
 /**
- * How long a message to a member and back takes.
+ * The round-trip time to a member.
  *
- * @param estimated whether it is predicted from coordinates that both nodes have learnt from other round trips, and not measured
+ * @param estimated whether the time is predicted from the network coordinates of the two nodes rather than measured
  */
 public record RoundTrip(Duration time, boolean estimated) {}

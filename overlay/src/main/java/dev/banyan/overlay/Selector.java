@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Conditions on the labels of a member ({@code banyan.labels}), all of which must hold: {@code stage=test,role!=db}. As in Kubernetes,
- * {@code role!=db} also holds for a member without a label named {@code role}. Immutable.
+ * Conditions on the labels of a member ({@code banyan.labels}), all of which must be met: {@code stage=test,role!=db}.
+ * As in Kubernetes, {@code role!=db} also matches a member without a label named {@code role}. Immutable.
  *
  * <p>The sending node resolves a selector to member names. It never selects a member whose labels it has not received.
  *
@@ -55,7 +55,7 @@ public final class Selector {
             for (Condition earlier : conditions) {
                 if (earlier.equal && next.equal && earlier.name.equals(next.name) && !earlier.equals(next)) {
                     throw new IllegalArgumentException("no member can match both " + earlier + " and " + next
-                            + "; to select either, list them as receivers (--to " + earlier + "," + next + ")");
+                            + "; to select either, list them as recipients (--to " + earlier + "," + next + ")");
                 }
             }
             conditions.add(next);
@@ -75,21 +75,21 @@ public final class Selector {
                 form.group(3).strip());
     }
 
-    /** Whether a member with these labels meets every condition. */
+    /** Returns whether a member with these labels meets every condition. */
     public boolean matches(Map<String, String> labels) {
         return conditions.stream().allMatch(condition -> condition.holds(labels));
     }
 
-    /** The names of the labels that the conditions test, each once. */
+    /** Returns the distinct names of the labels that the conditions test. */
     public List<String> labelNames() {
         return conditions.stream().map(Condition::name).distinct().toList();
     }
 
     /**
-     * Restricts a list of receivers to the members that match, in place of any selector that it has. The result has one entry for each
-     * condition, such as {@code where=role!=db}, and is valid wherever names and labels are.
+     * Restricts a list of recipients to the members that match, replacing any selector in the list. The result has one
+     * entry for each condition, such as {@code where=role!=db}, and is valid wherever names and labels are.
      *
-     * @param receivers names and labels; empty for all members
+     * @param receivers member names and labels; empty for all members
      */
     public List<String> restrict(Collection<String> receivers) {
         return Stream.concat(
@@ -98,7 +98,11 @@ public final class Selector {
                 .toList();
     }
 
-    /** The selector that {@link #restrict} added to a list of receivers; empty if there is none. */
+    /**
+     * Returns the selector that {@link #restrict} added to a list of recipients; empty if there is none.
+     *
+     * @throws OverlayException if the list contains a malformed condition
+     */
     public static Optional<Selector> in(Collection<String> receivers) {
         String text = receivers.stream()
                 .filter(Selector::isCondition)
@@ -111,12 +115,12 @@ public final class Selector {
         }
     }
 
-    /** A list of receivers without its selector. */
+    /** Returns a list of recipients without its selector. */
     public static List<String> namesAndLabels(Collection<String> receivers) {
         return receivers.stream().filter(entry -> !isCondition(entry)).toList();
     }
 
-    /** Replaces the names and labels of a list of receivers, and keeps its selector. */
+    /** Replaces the names and labels in a list of recipients, and preserves its selector. */
     static List<String> replaceNames(List<String> receivers, Collection<String> names) {
         return Stream.concat(names.stream(), receivers.stream().filter(Selector::isCondition))
                 .toList();
@@ -136,7 +140,7 @@ public final class Selector {
         return conditions.hashCode();
     }
 
-    /** The form that {@link #parse} reads. */
+    /** Returns the selector in the form that {@link #parse} accepts. */
     @Override
     public String toString() {
         return conditions.stream().map(Condition::toString).collect(Collectors.joining(","));

@@ -1,17 +1,17 @@
 package dev.banyan.overlay;
 
-/**
- * What becomes of a subscription that takes less than is published, once the publishers have had to wait for it for
- * {@code banyan.live.slow-grace}.
- */
+/** How to handle a subscription that has stalled its publishers for {@code banyan.live.slow-grace}. */
 public enum SlowPolicy {
     /**
-     * It is waited for no longer, and gets a {@link Delivery.Gap} in place of what is gone when it reads on. Once it does that steadily it is
-     * waited for again.
+     * Stop waiting for the subscription. When it resumes reading, it receives a {@link Delivery.Gap} in place of the
+     * messages that are no longer retained. It is waited for again once it reads steadily.
      */
     DEMOTE,
-    /** The publishers wait, and with them all other subscribers; {@link OverlayEvent.ReceiverBlocks} names it while they do. */
+    /**
+     * Keep waiting, which stalls the publishers and all other subscribers. {@link OverlayEvent.ReceiverBlocks} reports
+     * the stall.
+     */
     BLOCK,
-    /** Its source fails. */
+    /** Fail the subscription. */
     DISCONNECT
 }

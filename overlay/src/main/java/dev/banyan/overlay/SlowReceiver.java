@@ -1,14 +1,14 @@
 package dev.banyan.overlay;
 
 /**
- * A receiver that was too slow.
+ * A neighbour or local subscription that was too slow for a topic.
  *
- * @param topic what it lagged behind with; {@link #OTHERS} where there was no room for another name
- * @param receiver a child or the parent of this node, or this node, whose own subscriber it is then
- * @param policy what was done then: it was waited for no longer, all waited for it, or its subscription was ended
- * @param count how often, since this node joined the group
+ * @param topic the topic; {@link #OTHERS} for the entries beyond {@code banyan.slow-names}
+ * @param receiver a child, the parent, or this node if the receiver is a local subscription
+ * @param policy the policy that was applied
+ * @param count the number of occurrences since this node joined the group
  */
 public record SlowReceiver(String topic, String receiver, SlowPolicy policy, long count) {
-    /** Stands for all names that were not kept. */
+    /** The name under which entries are aggregated once the limit on names is reached. */
     public static final String OTHERS = "(others)";
 }

@@ -3,9 +3,10 @@ package dev.banyan.overlay;
 import java.util.Optional;
 
 /**
- * A member's place in a {@link StateTable} is another than it was.
+ * A change of one member's entry in a {@link StateTable}.
  *
- * @param member its name
- * @param now what is there now; empty if the member has removed its value, or it went after the member did
+ * @param member the member's name
+ * @param now the new value; empty if the member removed its value, or the value expired after the member left
+ * @param <T> the type of the value
  */
 public record StateChange<T>(String member, Optional<MemberValue<T>> now) {}

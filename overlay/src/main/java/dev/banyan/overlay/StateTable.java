@@ -8,8 +8,9 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One value of each member of a group, known to all members, without a server: load, version, health. All members that use a table must use the
- * same codec. All methods may be called from any thread, and none waits for others.
+ * A replicated table with one value per member of a group, such as its load, version or health. Each member writes only
+ * its own value and reads all values locally. All members must use the same codec for a table. Thread-safe; no method
+ * waits for another member.
  *
  * <pre>{@code
  * StateTable<Load> load = group.state("load", TopicCodec.json(Load.class));
@@ -17,39 +18,45 @@ import org.apache.pekko.stream.javadsl.Source;
  * load.all().stream().filter(MemberValue::alive).forEach(System.out::println);
  * }</pre>
  *
- * <p>A value reaches all members over the tree, mostly within some milliseconds per hop. Of values that follow each other faster than 20 times a
- * second some are skipped, never the last one. A value stays while its member is in the group, and for {@code banyan.state.grace} after that.
+ * <p>The table is eventually consistent. A value propagates over the tree, usually within a few milliseconds per hop.
+ * If a member writes more than 20 times per second, intermediate values may be skipped, but never the last one. A value
+ * is retained while its member is in the group, and for {@code banyan.state.grace} afterwards.
  *
- * @param <T> the values
+ * @param <T> the type of the values
  */
 public interface StateTable<T> {
-    /** The table's name, unique in its group. */
+    /** Returns the table's name, which is unique in its group. */
     String name();
 
     /**
-     * Writes this member's value, in place of the one before.
+     * Sets this member's value.
      *
-     * @return completes when the value is here and on its way; fails with an {@link OverlayException} if there is no room for it
-     * @throws OverlayException if it is longer than {@code banyan.state.value-limit}, or the codec does not take it
+     * @return a stage that completes when the value is stored locally, before it is replicated. It fails with an
+     *     {@link OverlayException} if {@code banyan.state.memory} is exhausted
+     * @throws OverlayException if the value cannot be encoded, or is longer than {@code banyan.state.value-limit}
      */
     CompletionStage<Done> put(T value);
 
-    /** Removes this member's value; does nothing if there is none. */
+    /** Removes this member's value, if there is one. */
     CompletionStage<Done> remove();
 
     /**
-     * What a member has written, as far as it has come here.
+     * Returns a member's value from the local replica; empty if there is none.
      *
-     * @throws OverlayException if the codec cannot read it
+     * @throws OverlayException if the value cannot be decoded
      */
     Optional<MemberValue<T>> get(String member);
 
-    /** What all members have written, by their names. Left out is what the codec cannot read; the log says so. */
+    /**
+     * Returns all values in the local replica, sorted by member name. Values that cannot be decoded are logged and
+     * omitted.
+     */
     List<MemberValue<T>> all();
 
     /**
-     * What is there at the moment of materialization, and then each change. A reader that is slower than the changes is told the latest of each
-     * member. Left out is what the codec cannot read. The source completes when this node leaves the group.
+     * Returns a source that emits the values that exist when it is materialized, and then every change. A slow consumer
+     * receives only the latest change of each member. Values that cannot be decoded are omitted. The source completes
+     * when this node leaves the group.
      */
     Source<StateChange<T>, NotUsed> changes();
 }

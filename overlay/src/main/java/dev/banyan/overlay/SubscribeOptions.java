@@ -1,56 +1,59 @@
 package dev.banyan.overlay;
 
 /**
- * How a subscription works. Immutable.
+ * Options for a subscription. Immutable.
  *
- * @param start where it begins in what publishers have said before; what begins later is read from its begin
- * @param slowPolicy what becomes of it when the publishers would have to wait for it
+ * @param start the start position for existing publishers; publishers that are opened later are read from their first
+ *     message
+ * @param slowPolicy how to handle the subscription if it stalls its publishers
  */
 public record SubscribeOptions(Start start, SlowPolicy slowPolicy) {
     private static final SubscribeOptions LATEST = new SubscribeOptions(new Start.Latest(), SlowPolicy.DEMOTE);
 
-    /** Where a subscription begins. */
+    /** The start position of a subscription. */
     public sealed interface Start {
-        /** With what is published from now on. */
+        /** Starts with the messages that are published from now on. */
         record Latest() implements Start {}
 
-        /** With the oldest message that is kept of each publisher; see {@code banyan.live.replay}. */
+        /** Starts with the oldest retained message of each publisher; see {@code banyan.live.replay}. */
         record Earliest() implements Start {}
 
         /**
-         * With that message of each publisher; what is not kept of it any more is told as a {@link Delivery.Gap}.
+         * Starts with a given message of each publisher. Messages that are no longer retained are reported as a
+         * {@link Delivery.Gap}.
          *
-         * @param number 1 and more
+         * @param number the sequence number; at least 1
          */
         record Number(long number) implements Start {
             public Number {
                 if (number < 1 || number == Long.MAX_VALUE) {
-                    throw new IllegalArgumentException("messages are numbered from 1; cannot begin at " + number);
+                    throw new IllegalArgumentException("messages are numbered from 1; cannot start at " + number);
                 }
             }
         }
     }
 
-    /** From now on; demoted when too slow. */
+    /** Returns options that start with new messages, with the policy {@link SlowPolicy#DEMOTE}. */
     public static SubscribeOptions latest() {
         return LATEST;
     }
 
-    /** From the oldest messages that are kept; demoted when too slow. */
+    /** Returns options that start with the oldest retained messages, with the policy {@link SlowPolicy#DEMOTE}. */
     public static SubscribeOptions earliest() {
         return new SubscribeOptions(new Start.Earliest(), SlowPolicy.DEMOTE);
     }
 
     /**
-     * From the message of that number of each publisher; demoted when too slow.
+     * Returns options that start with a given message of each publisher, with the policy {@link SlowPolicy#DEMOTE}.
      *
-     * @param number 1 and more
+     * @param number the sequence number; at least 1
+     * @throws IllegalArgumentException if the number is out of range
      */
     public static SubscribeOptions from(long number) {
         return new SubscribeOptions(new Start.Number(number), SlowPolicy.DEMOTE);
     }
 
-    /** With another policy. */
+    /** Returns a copy with this policy for a slow subscription. */
     public SubscribeOptions withSlowPolicy(SlowPolicy policy) {
         return new SubscribeOptions(start, policy);
     }

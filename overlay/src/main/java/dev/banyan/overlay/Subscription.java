@@ -3,22 +3,22 @@ package dev.banyan.overlay;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** A running subscription. All methods may be called from any thread. */
+/** A running subscription. Thread-safe. */
 public interface Subscription {
     /**
-     * Completes when all that is published from then on, wherever in the group, will be delivered; exceptionally if the
-     * subscription ends before.
+     * Returns a stage that completes when the subscription is established: it covers every message that any member
+     * publishes from then on. The stage fails if the subscription ends first.
      */
     CompletionStage<Done> ready();
 
     /**
-     * Completes when the subscription has ended: it was cancelled, or this node has left the group. Fails if the subscription has failed, or
-     * its listener.
+     * Returns a stage that completes when the subscription is cancelled or this node leaves the group. The stage fails
+     * if the subscription or its listener fails.
      */
     default CompletionStage<Done> ended() {
-        throw new UnsupportedOperationException("this subscription does not tell of its end");
+        throw new UnsupportedOperationException("Subscription.ended is not implemented");
     }
 
-    /** Ends the subscription without what was not delivered yet; its source completes. A second call does nothing. */
+    /** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
     void cancel();
 }

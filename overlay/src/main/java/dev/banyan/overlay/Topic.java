@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * What is said in a group under one name, by any number of members to any number of members. All members that use it must use the same
- * codec. All methods may be called from any thread.
+ * A named publish-subscribe channel in a group, with any number of publishers and subscribers. All members must use the
+ * same codec for a topic. Thread-safe.
  *
  * <pre>{@code
  * Topic<String> news = group.topic("news", TopicCodec.text());
@@ -13,48 +13,54 @@ import org.apache.pekko.stream.javadsl.Source;
  * news.listen(SubscribeOptions.latest(), System.out::println);
  *
  * Publisher<String> publisher = news.publisher(PublisherOptions.defaults().withAck(Ack.ALL));
- * publisher.awaitSubscribers(1, Duration.ofMinutes(1)).toCompletableFuture().join(); // earlier messages reach nobody
+ * publisher.awaitSubscribers(1, Duration.ofMinutes(1)).toCompletableFuture().join(); // earlier messages are not delivered
  * publisher.publish("hello").thenAccept(receipt -> System.out.println("all " + receipt.members() + " have it"));
  * Source.from(lines).runWith(publisher.sink(), system);
  * }</pre>
  *
- * @param <T> the values
+ * @param <T> the type of the message values
  */
 public interface Topic<T> {
-    /** The topic's name, unique in its group. */
+    /** Returns the topic's name, which is unique in its group. */
     String name();
 
-    /** Opens a publisher whose messages are done when they are sent. */
+    /** Opens a publisher with {@link PublisherOptions#defaults}. */
     Publisher<T> publisher();
 
     /**
-     * Opens a publisher: what it says is numbered from 1 and kept in order. It costs this node and others some memory until it is
-     * closed.
+     * Opens a publisher. Its messages are numbered from 1 and delivered in order. It uses memory on this node and on
+     * others until it is closed.
      *
-     * @throws OverlayException if the options name a receiver that stands for no member
+     * @throws OverlayException if a name, label or selector in the options matches no member
      */
     Publisher<T> publisher(PublisherOptions options);
 
-    /** Subscribes from now on; {@link Subscription#ready} and {@link Publisher#awaitSubscribers} tell when all others know of it. */
+    /**
+     * Subscribes to new messages; see {@link #subscribe(SubscribeOptions)}. Use {@link Subscription#ready} or
+     * {@link Publisher#awaitSubscribers} to wait until the subscription is established.
+     */
     Source<Delivery<T>, Subscription> subscribe();
 
     /**
-     * Subscribes with each materialization. At most {@code banyan.topic.subscriber-buffer} bytes are taken ahead of the stream's
-     * demand. The source completes when this node leaves the group, and fails with an {@link OverlayException} if a value
-     * cannot be decoded (the message names topic, publisher and number), if it is disconnected for being too slow, or if this node
-     * has no room for a subscription. With {@code ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())} it goes on
-     * behind a value that cannot be decoded, with a {@link Delivery.Gap} in its place.
+     * Returns a source that opens a subscription on each materialization. It buffers at most
+     * {@code banyan.topic.subscriber-buffer} bytes ahead of demand, and completes when this node leaves the group.
+     *
+     * <p>The source fails with an {@link OverlayException} if a value cannot be decoded (the message names the topic,
+     * publisher and number), if it is disconnected for being too slow, or if this node has reached its limit on
+     * subscriptions. With {@code ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider())}, it emits a
+     * {@link Delivery.Gap} for an undecodable value and continues.
      */
     Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options);
 
     /**
-     * Subscribes without a stream, which takes less processor time and needs no actor system of the application.
+     * Subscribes with a callback. This uses less CPU than a stream and needs no ActorSystem in the application.
      *
-     * <p>The listener is told one delivery after the other, on threads of the subscription's own: it may take its time and may block. At most
-     * {@code banyan.topic.subscriber-buffer} bytes are taken ahead of it. In the place of a value that cannot be decoded it is told a
-     * {@link Delivery.Gap}. What it throws ends the subscription and is logged. {@link Subscription#ended} tells of every end.
+     * <p>The listener is called for one delivery at a time, on a thread where it may block. At most
+     * {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of it. It receives a {@link Delivery.Gap} for a
+     * value that cannot be decoded. If it throws, the exception is logged and the subscription ends.
+     * {@link Subscription#ended} reports the end, whatever its cause.
      */
     default Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
-        throw new UnsupportedOperationException("this topic has no listeners");
+        throw new UnsupportedOperationException("Topic.listen is not implemented");
     }
 }

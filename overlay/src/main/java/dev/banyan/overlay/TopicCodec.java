@@ -5,56 +5,61 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * How the values of a topic become bytes and back. Called by several threads at a time.
+ * Converts the values of a topic, state table or query to bytes and back. Implementations must be thread-safe.
  *
- * @param <T> the values
+ * @param <T> the type of the values
  */
 public interface TopicCodec<T> {
     /**
-     * The bytes of a value, from position to limit. They are copied before the value counts as published, and not changed.
+     * Encodes a value.
      *
-     * @throws IOException if it has none; a runtime exception does as well: the value is then not published
+     * @return a buffer with the bytes between its position and its limit. Banyan copies them before the value counts as
+     *     published, and does not modify them
+     * @throws IOException if the value cannot be encoded. The value is then not published; a runtime exception has the
+     *     same effect
      */
     ByteBuffer encode(T value) throws IOException;
 
     /**
-     * The value of bytes.
+     * Decodes a value.
      *
-     * @param bytes from position to limit, in an array that holds other things as well: {@link ByteBuffer#arrayOffset} counts. Lent for the
-     *     time of the call: a value that keeps them has to copy them, or they change behind its back
-     * @throws IOException if they are no value; a runtime exception does as well: the subscription fails
+     * @param bytes a buffer with the bytes between its position and its limit. Its backing array also contains other
+     *     data, so respect {@link ByteBuffer#arrayOffset}. The memory is reused after this call, so copy any bytes that
+     *     the value retains
+     * @throws IOException if the bytes are not a valid value; a runtime exception has the same effect. See
+     *     {@link Topic#subscribe(SubscribeOptions)} and {@link Topic#listen} for the consequences
      */
     T decode(ByteBuffer bytes) throws IOException;
 
-    /** Bytes as they are. */
+    /** Returns a codec that passes byte arrays through unchanged. */
     static TopicCodec<byte[]> bytes() {
         return PlainCodecs.BYTES;
     }
 
-    /** Texts, in UTF-8. */
+    /** Returns a codec for strings in UTF-8. */
     static TopicCodec<String> text() {
         return PlainCodecs.TEXT;
     }
 
     /**
-     * Objects of a class as JSON, by Jackson and those of its modules that are on the class path. Times are written as texts;
-     * properties that the class does not know are skipped, so that publishers may be newer than subscribers.
+     * Returns a JSON codec that uses Jackson with the modules on the class path. Dates and times are written as
+     * strings. Unknown properties are ignored, so publishers may be newer than subscribers.
      */
     static <T> TopicCodec<T> json(Class<T> type) {
         return JacksonCodec.json(types -> types.constructType(type));
     }
 
-    /** The same for a type with parameters, such as {@code new TypeReference<List<Price>>() {}}. */
+    /** Like {@link #json(Class)}, for a generic type such as {@code new TypeReference<List<Price>>() {}}. */
     static <T> TopicCodec<T> json(TypeReference<T> type) {
         return JacksonCodec.json(types -> types.constructType(type));
     }
 
-    /** The same as CBOR, which is shorter. */
+    /** Like {@link #json(Class)}, but encodes as CBOR, which is more compact. */
     static <T> TopicCodec<T> cbor(Class<T> type) {
         return JacksonCodec.cbor(types -> types.constructType(type));
     }
 
-    /** The same as CBOR for a type with parameters. */
+    /** Like {@link #cbor(Class)}, for a generic type. */
     static <T> TopicCodec<T> cbor(TypeReference<T> type) {
         return JacksonCodec.cbor(types -> types.constructType(type));
     }

@@ -1,20 +1,21 @@
 package dev.banyan.overlay;
 
 /**
- * What the topics of a group take at this node, and what was counted of them since it joined.
+ * The resource use of a group's topics on this node, and counters since the node joined the group.
  *
- * @param topics that it knows: its own, and those of which others speak
- * @param streams that it knows, one per publisher anywhere in the group
- * @param publishers open at this node
- * @param subscriptions of this node
- * @param memoryBytes held of streams and promised to who sends them, beyond the little that each always has
- * @param memoryLimitBytes bound of that, from {@code banyan.live.memory}
- * @param demotions how often a child, or a subscription of this node, was waited for no longer because it was too slow
- * @param refused streams, topics, members, subscriptions and receipts for which a table had no room
- * @param duplicateBytes received although they were here already
- * @param strayBytes received although nobody here wanted them, or over a link that was gone
- * @param protocolErrors links that were closed because the peer broke a rule
- * @param upstreamChanges how often a stream was taken from another neighbour than before
+ * @param topics the number of known topics, including those that only other members use
+ * @param streams the number of known streams; there is one per publisher in the group
+ * @param publishers the number of open publishers on this node
+ * @param subscriptions the number of subscriptions on this node
+ * @param memoryBytes the memory that streams use or have reserved as credit, beyond the minimum that each is guaranteed
+ * @param memoryLimitBytes the limit of {@code memoryBytes}, derived from {@code banyan.live.memory}
+ * @param demotions how often this node stopped waiting for a slow child or local subscription
+ * @param refused the number of streams, topics, members, subscriptions and acknowledgements that were refused because
+ *     of a limit
+ * @param duplicateBytes the number of bytes that were received more than once
+ * @param strayBytes the number of bytes that were received without being requested, or on a closed link
+ * @param protocolErrors the number of links that were closed because the peer violated the protocol
+ * @param upstreamChanges how often a stream switched to another upstream neighbour
  */
 public record TopicStats(
         int topics,

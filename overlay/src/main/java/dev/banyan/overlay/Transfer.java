@@ -7,48 +7,52 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A file that this node is sending. All methods may be called from any thread. */
+/** A transfer of which this node is the source. Thread-safe. */
 public interface Transfer {
-    /** Names the transfer, cluster-wide. */
+    /** Returns the transfer's ID, which is unique in the cluster. */
     String id();
 
-    /** Warnings about what is sent, such as links that will not resolve or metadata that is dropped; empty if there are none. */
+    /** Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped. */
     default List<String> notes() {
         return List.of();
     }
 
-    /** The ID of the version that the members roll back to, as in {@link ReleaseVersion#version}; empty unless this is a rollback. */
+    /** Returns the ID of the target version, as in {@link ReleaseVersion#version}; empty unless this is a rollback. */
     default Optional<String> rollbackVersion() {
         return Optional.empty();
     }
 
-    /** How far the others are, now. */
+    /** Returns the current progress of the recipients. */
     TransferProgress progressNow();
 
-    /** How far the others are: at least every 200 ms while it changes, ends after the last change. Never more than one waits. */
+    /**
+     * Returns a source that emits the recipients' progress at least every 200 ms while it changes, and completes after
+     * the last change. A slow consumer receives only the latest value.
+     */
     Source<TransferProgress, NotUsed> progress();
 
-    /** Members that are still at it, the one with the least first; at most so many. */
+    /** Returns up to {@code atMost} recipients that are still receiving, least advanced first. */
     List<MemberProgress> unfinished(int atMost);
 
-    /** Time since the call of send; does not grow any more when the transfer is complete. */
+    /** Returns the time since the transfer was started, or its total duration once it is complete. */
     Duration elapsed();
 
     /**
-     * Completes when every member has the file, has failed, or has left or died; at once if this node is alone in the group. Never fails for
-     * a member's fault.
+     * Returns a stage that completes when every recipient has the file, has failed, has left or is gone. It completes
+     * immediately if this node is alone in the group. A recipient's failure does not fail the stage: check
+     * {@link TransferResult#missing}.
      */
     CompletionStage<TransferResult> completion();
 
     /**
-     * Bounds what each node sends of this file, all its links together, from now on: the source at once, the others as soon as they
-     * hear of it.
+     * Changes the maximum rate at which each node sends this transfer, over all its links. The source applies the limit
+     * immediately, and the other members as soon as they learn of it.
      *
-     * @param bitsPerSecond 0 for no limit
+     * @param bitsPerSecond the rate; 0 for no limit
      * @throws IllegalArgumentException if the rate is negative or above 1 Tbit/s
      */
     void limit(long bitsPerSecond);
 
-    /** Ends the transfer for the whole group; unfinished copies are removed. */
+    /** Cancels the transfer on all members. Partial copies are deleted; complete ones remain. */
     void cancel(String reason);
 }

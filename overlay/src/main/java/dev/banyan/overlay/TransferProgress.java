@@ -1,16 +1,16 @@
 package dev.banyan.overlay;
 
 /**
- * How far a transfer is at all its members, the source not counted.
+ * The progress of a transfer over all its recipients, excluding the source.
  *
- * @param fileBytes size of the file
- * @param members receivers known so far
- * @param verified receivers that have the whole file
- * @param failed receivers that failed, left or died
- * @param verifiedBytes bytes verified, over all receivers that are alive
- * @param bytesSent payload bytes that the source wrote to its links
- * @param done nothing will change any more
- * @param hooks how it stands with the hooks of receivers that have the file
+ * @param fileBytes the size of the file, in bytes
+ * @param members the number of recipients known so far
+ * @param verified the number of recipients that have the complete file
+ * @param failed the number of recipients that failed, left or are gone
+ * @param verifiedBytes the number of verified bytes, summed over all live recipients
+ * @param bytesSent the number of payload bytes that the source has sent
+ * @param done whether these values are final
+ * @param hooks the states of the hooks on the recipients that have the file
  */
 public record TransferProgress(
         long fileBytes,
@@ -21,22 +21,24 @@ public record TransferProgress(
         long bytesSent,
         boolean done,
         Hooks hooks) {
-    /** Where nobody runs a hook. */
+    /** Creates a progress report without hooks. */
     public TransferProgress(
             long fileBytes, int members, int verified, int failed, long verifiedBytes, long bytesSent, boolean done) {
         this(fileBytes, members, verified, failed, verifiedBytes, bytesSent, done, Hooks.NONE);
     }
 
     /**
-     * Members by what became of their hook.
+     * The number of recipients by the state of their hook.
      *
-     * @param running it has not ended
+     * @param running hooks that are running or queued
+     * @param worked hooks that succeeded
+     * @param failed hooks that failed
      */
     public record Hooks(int running, int worked, int failed) {
-        /** Nobody runs one. */
+        /** No recipient runs a hook. */
         public static final Hooks NONE = new Hooks(0, 0, 0);
 
-        /** Members that run one. */
+        /** Returns the number of recipients that run a hook. */
         public int members() {
             return running + worked + failed;
         }

@@ -4,27 +4,28 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a transfer ended.
+ * The final result of a transfer.
  *
- * @param id names the transfer
- * @param fileBytes size of the file
- * @param elapsed from the call of send to the last result
- * @param bytesSent payload bytes that the source wrote to its links, repairs included
- * @param members one result per member that was in the group while the transfer ran, the source not counted except in a rollback; by name
+ * @param id the transfer's ID
+ * @param fileBytes the size of the file, in bytes
+ * @param elapsed the time from the start of the transfer to the last result
+ * @param bytesSent the number of payload bytes that the source sent, including retransmissions
+ * @param members one result for each recipient that was in the group during the transfer, sorted by name. The source is
+ *     included only for a rollback
  */
 public record TransferResult(String id, long fileBytes, Duration elapsed, long bytesSent, List<MemberResult> members) {
     public TransferResult {
         members = List.copyOf(members);
     }
 
-    /** Members that have the file. */
+    /** Returns the number of recipients that have the file. */
     public long verified() {
         return members.stream()
                 .filter(m -> m.outcome() == MemberResult.Outcome.VERIFIED)
                 .count();
     }
 
-    /** Members that have it, and whose hook has not worked; by name. */
+    /** Returns the recipients that have the file but whose hook failed or did not finish, sorted by name. */
     public List<MemberResult> hookFailures() {
         return members.stream()
                 .filter(m -> m.hook()
@@ -33,7 +34,10 @@ public record TransferResult(String id, long fileBytes, Duration elapsed, long b
                 .toList();
     }
 
-    /** Members that do not have it; none either if there was nobody to send it to, and {@code members} is empty. */
+    /**
+     * Returns the recipients that do not have the file. The list is also empty if there were no recipients, so check
+     * {@link #members} too.
+     */
     public List<MemberResult> missing() {
         return members.stream()
                 .filter(m -> m.outcome() != MemberResult.Outcome.VERIFIED)

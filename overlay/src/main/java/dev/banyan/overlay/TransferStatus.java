@@ -4,28 +4,29 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A transfer as it stands at this node.
+ * The status of a transfer on this node.
  *
- * @param id names the transfer
- * @param source the node that sends the file
- * @param fileName under which it arrives
- * @param fileBytes size of the file; what is known of it as long as it is {@code growing}
- * @param verifiedBytes bytes that this node has, verified; what it had before a restart included
- * @param resumedBytes of those, the bytes that an earlier life of the node or an earlier transfer of the file left and that were right
- * @param state what this node is doing with it
- * @param bytesReceived payload bytes that came over links since the node started, duplicates included
- * @param duplicateBytes payload bytes that came though this node had them
- * @param rejectedChunks chunks that came with a wrong digest and were fetched again
- * @param bytesSent payload bytes that this node wrote to links
- * @param limitBitsPerSecond what each node may send of it; 0 for no limit
- * @param links bulk links open
- * @param longestStall longest time between two verified chunks, the wait for the first one not counted
- * @param detail why it failed or ended early; empty if it did not
- * @param outcome how it ended, as far as this node knows; empty while that is open
- * @param receivers at the source: how far all the others are, those included that came late; empty at other nodes
- * @param isDirectory whether it is a directory
- * @param growing whether the file is a stream whose end is not known here
- * @param hook what became of this node's own; empty if none runs for the file
+ * @param id the transfer's ID
+ * @param source the name of the node that sends the file
+ * @param fileName the name under which the file is stored
+ * @param fileBytes the size of the file, in bytes; while {@code growing}, the size known so far
+ * @param verifiedBytes the number of verified bytes on this node, including those from before a restart
+ * @param resumedBytes the part of {@code verifiedBytes} that was reused from an earlier incarnation of the node or an
+ *     earlier transfer of the file
+ * @param state this node's state in the transfer
+ * @param bytesReceived the number of payload bytes received since the node started, including duplicates
+ * @param duplicateBytes the number of payload bytes received that this node already had
+ * @param rejectedChunks the number of chunks that failed verification and were requested again
+ * @param bytesSent the number of payload bytes that this node has sent
+ * @param limitBitsPerSecond the maximum rate at which each node sends this transfer; 0 for no limit
+ * @param links the number of open bulk links
+ * @param longestStall the longest time between two verified chunks, excluding the wait for the first
+ * @param detail why the transfer failed or ended early; empty otherwise
+ * @param outcome the outcome as far as this node knows; empty while the transfer is running
+ * @param receivers on the source, the progress of all recipients, including late joiners; empty on other nodes
+ * @param isDirectory whether a directory is transferred
+ * @param growing whether the content is a stream whose final length this node does not know yet
+ * @param hook the result of this node's hook; empty if none runs for this transfer
  */
 public record TransferStatus(
         String id,
@@ -48,7 +49,7 @@ public record TransferStatus(
         boolean isDirectory,
         boolean growing,
         Optional<HookResult> hook) {
-    /** A status that says neither how the transfer ended nor how far its receivers are. */
+    /** Creates the status of a plain file, without an outcome, the progress of recipients or a hook. */
     public TransferStatus(
             String id,
             String source,
@@ -88,29 +89,34 @@ public record TransferStatus(
                 Optional.empty());
     }
 
-    /** What a node can be doing with a transfer. */
+    /** The states of a node in a transfer. */
     public enum State {
-        /** It is the source, and some members are not through. */
+        /** This node is the source, and some recipients have not finished. */
         SENDING,
-        /** Chunks are missing. */
+        /** This node is missing chunks. */
         RECEIVING,
-        /** It has the whole file, as its source knows what became of all members, and serves it to whoever comes late. */
+        /**
+         * This node has the complete file and serves it to late joiners. On the source, the results of all recipients
+         * are known.
+         */
         COMPLETE,
-        /** It could not store the file; it relays. */
+        /** This node could not store the file, and only relays it. */
         FAILED,
         /** The source has ended the transfer. */
         ENDED
     }
 
-    /** How a transfer ended at its source, or at a receiver for that receiver alone. */
+    /** The outcome of a transfer. On the source, it covers all recipients; on a recipient, only that node. */
     public enum Outcome {
-        /** Every receiver has the file; at a receiver: this node has it. */
+        /** On the source: every recipient has the file. On a recipient: this node has the file. */
         COMPLETE,
-        /** Some receivers do not have the file: they failed, left or died. Only at the source. */
+        /** Some recipients failed, left or are gone. Only on the source. */
         PARTIAL,
-        /** There was nobody to send it to. Only at the source. */
+        /** There were no recipients. Only on the source. */
         NOBODY,
-        /** It was ended before the file was everywhere; at a receiver: before it was here. The detail says why. */
+        /**
+         * The transfer ended before all recipients, or this recipient, had the file. {@code detail} gives the reason.
+         */
         CANCELLED,
         /** This node could not read or store the file. */
         FAILED

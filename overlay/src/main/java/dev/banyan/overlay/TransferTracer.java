@@ -4,26 +4,32 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Records what the members do for a transfer as parts of one trace, from its source over all hops. {@link OpenTelemetryTracer} does so by
- * OpenTelemetry. A node calls it a few times for each transfer, on threads that it must not hold up. It must not throw.
+ * Records each member's part in a transfer as one distributed trace, from the source over all hops.
+ * {@link OpenTelemetryTracer} implements it with OpenTelemetry.
+ *
+ * <p>A node calls the tracer a few times per transfer, on its internal threads. Implementations must neither block nor
+ * throw.
  */
 public interface TransferTracer {
     /**
-     * A node's part of a transfer begins.
+     * Starts this node's part of a transfer.
      *
-     * @param toldBy what {@link Part#context} says at the member that told the node of the transfer; empty at its source, where the part
-     *     belongs to the trace that the present thread is in, if it is in one
+     * @param toldBy the {@link Part#context} of the member that announced the transfer to this node. Empty on the
+     *     source, whose part belongs to the current thread's trace, if there is one
      */
     Part begin(Beginning beginning, Optional<String> toldBy);
 
-    /** Who calls now: parts that begin for it later, on another thread, belong to the trace that the present thread is in. */
+    /**
+     * Captures the current thread's trace context, so that a part that starts later on another thread can join that
+     * trace.
+     */
     default Caller caller() {
         return Caller.NOBODY;
     }
 
-    /** A thread of the application, as far as its trace goes. */
+    /** The captured trace context of an application thread. */
     interface Caller {
-        /** In no trace. */
+        /** A caller without a trace context. */
         Caller NOBODY = new Caller() {
             @Override
             public <T> T call(Supplier<T> task) {
@@ -31,47 +37,49 @@ public interface TransferTracer {
             }
         };
 
-        /** Does the task at once, in the trace of the caller. */
+        /** Runs the task on the current thread, in the captured context. */
         <T> T call(Supplier<T> task);
     }
 
     /**
-     * What is known from the beginning on.
+     * The attributes that are known when a part starts.
      *
-     * @param node that the part belongs to
-     * @param transfer its ID
-     * @param source the node that sends the file
-     * @param fileBytes size of the file; 0 if it is a stream
+     * @param node the name of the node that records the part
+     * @param transfer the transfer's ID
+     * @param source the name of the node that sends the file
+     * @param fileBytes the size of the file, in bytes; 0 for a stream
      */
     record Beginning(String node, String group, String transfer, String source, String fileName, long fileBytes) {}
 
     /**
-     * What a node did to get what did not come by itself, since it takes part.
+     * Counts a node's actions to obtain chunks that its upstreams did not push, since it joined the transfer.
      *
-     * @param requestedChunks pieces of the file that it asked for
-     * @param lateChunks of these, those that did not come in time
-     * @param upstreamChanges how often it took another neighbour to receive from
+     * @param requestedChunks the number of chunks that it requested explicitly
+     * @param lateChunks the number of those requests that timed out
+     * @param upstreamChanges how often it switched to another upstream neighbour
      */
     record Repairs(long requestedChunks, long lateChunks, long upstreamChanges) {
-        /** None. */
+        /** No repairs. */
         public static final Repairs NONE = new Repairs(0, 0, 0);
     }
 
-    /** What one node does for one transfer. One call at a time. */
+    /** One node's part of one transfer, such as a span. Its methods are never called concurrently. */
     interface Part {
-        /** Names this part to the members that hear of the transfer from this node: {@code traceparent} of W3C Trace Context. */
+        /**
+         * Returns the W3C Trace Context {@code traceparent} that is forwarded with the announcement; empty for none.
+         */
         Optional<String> context();
 
-        /** The first bytes of the file are here. */
+        /** Called when the first bytes of the file have arrived. */
         void receives();
 
-        /** Something was lost or late. */
+        /** Called when chunks were lost or late, with the totals so far. */
         void repairs(Repairs soFar);
 
         /**
-         * It is over. The last call.
+         * Called last, when this node's part has ended.
          *
-         * @param result how it ended; without an outcome if the node stopped before
+         * @param result the final status; it has no outcome if the node stopped first
          */
         void end(TransferStatus result, Repairs repairs);
     }

@@ -6,20 +6,20 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * The tree as one node sees it.
+ * A group's tree as one node sees it.
  *
  * @param group the group's name
- * @param self the node whose view this is
- * @param root the root it follows; empty before it follows any
- * @param attached whether it has heard the root's beacon lately
- * @param parent its parent; empty at the root
- * @param parentRtt round trip to the parent as measured; zero at the root
- * @param delayToRoot one-way delay from the root along the tree, estimated from round trips
- * @param coordinateErrorP50 relative error of the round trips that coordinates predicted of late, the median; empty before the
- *     first was compared with a measured one
- * @param fanOut most children it takes
- * @param children its children, by name
- * @param subtree all members below it, by name; at the root: all other members
+ * @param self the name of this node
+ * @param root the name of the root; empty until the node knows one
+ * @param attached whether the node has recently received a root heartbeat
+ * @param parent the name of its parent; empty on the root
+ * @param parentRtt the measured round-trip time to the parent; zero on the root
+ * @param delayToRoot the one-way delay from the root along the tree, estimated from round-trip times
+ * @param coordinateErrorP50 the median relative error of the round-trip times recently predicted from network
+ *     coordinates; empty until a prediction has been compared with a measurement
+ * @param fanOut the maximum number of children
+ * @param children its children, sorted by name
+ * @param subtree all its descendants, sorted by name; on the root, all other members
  */
 public record TreeSnapshot(
         String group,
@@ -38,7 +38,7 @@ public record TreeSnapshot(
         subtree = List.copyOf(subtree);
     }
 
-    /** A child and the round trip to it as measured. */
+    /** A child and the measured round-trip time to it. */
     public record Child(String name, Duration rtt) {}
 
     /** A member of the subtree and its parent. */

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * A group's tree as all its members describe it at about one moment.
+ * A group's tree, assembled from the responses of all members at about the same time.
  *
  * @param group the group's name
- * @param root name of the root that the asking node follows; empty before it follows any
- * @param members what each member said of itself, by name
- * @param silent names of members that did not answer in time, or were not asked because there are more than
+ * @param root the name of the querying node's root; empty until it knows one
+ * @param members each member's description of itself, sorted by name
+ * @param silent the members that did not respond in time, or were not queried because the group exceeds
  *     {@code banyan.membership.survey-limit}
  */
 public record TreeSurvey(String group, Optional<String> root, List<Member> members, List<String> silent) {
@@ -21,14 +21,14 @@ public record TreeSurvey(String group, Optional<String> root, List<Member> membe
     }
 
     /**
-     * One member.
+     * One member's position in the tree.
      *
-     * @param parent empty at a root and while it looks for a parent
-     * @param attached whether it has heard the root's beacon lately
-     * @param coordinateErrorP50 relative error of the round trips that coordinates predicted of late, the median; empty before the
-     *     first was compared with a measured one
-     * @param fanOut most children it takes
-     * @param neighbours its tree neighbours, the parent first, then the children by name
+     * @param parent the name of its parent; empty on a root and while it is searching for a parent
+     * @param attached whether it has recently received a root heartbeat
+     * @param coordinateErrorP50 the median relative error of the round-trip times recently predicted from network
+     *     coordinates; empty until a prediction has been compared with a measurement
+     * @param fanOut the maximum number of children
+     * @param neighbours its tree neighbours: first the parent, then the children sorted by name
      */
     public record Member(
             String name,
@@ -43,10 +43,11 @@ public record TreeSurvey(String group, Optional<String> root, List<Member> membe
     }
 
     /**
-     * A tree neighbour and what went over all links with it (tree and bulk, headers included) since the member started.
+     * A tree neighbour, with the traffic on all tree and bulk links to it since the member started, including frame
+     * headers.
      *
-     * @param child whether it is a child, else it is the parent
-     * @param rtt round trip as measured; zero if not measured yet
+     * @param child {@code true} for a child, {@code false} for the parent
+     * @param rtt the measured round-trip time; zero if not yet measured
      */
     public record Neighbour(String name, boolean child, Duration rtt, long bytesSent, long bytesReceived) {}
 }

@@ -1,9 +1,13 @@
 /**
- * The public API: start a node, join a group, send and receive files, watch the tree. What an embedding application uses, and
- * all it uses.
+ * The public API of Banyan: start a node, join groups, transfer files, publish to topics and replicate state. Start
+ * with {@link dev.banyan.overlay.Overlay#start}. Subpackages are internal and may change in any release.
  *
- * <p>Flows in: calls of the application. Flows out: stages, Pekko Streams sources, snapshots. Must not be here: actors,
- * sockets, protocol rules; the implementation is found as an {@link dev.banyan.overlay.OverlayProvider}.
+ * <p>Results are returned as completion stages, Pekko Streams sources and immutable snapshots. Some interface methods
+ * have a default implementation that throws {@link java.lang.UnsupportedOperationException}. These defaults keep
+ * existing implementations of the interfaces compiling; Banyan's own implementations override them.
+ *
+ * <p>This package contains no actors, sockets or protocol logic. The implementation is loaded as an
+ * {@link dev.banyan.overlay.OverlayProvider}.
  */
 @NullMarked
 package dev.banyan.overlay;
