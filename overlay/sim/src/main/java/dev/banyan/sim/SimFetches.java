@@ -1,8 +1,8 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -77,7 +77,7 @@ public final class SimFetches {
         }
     }
 
-    void fetch(DirectoryEffect.FetchOrigin effect) {
+    void fetch(CoordinatorEffect.FetchOrigin effect) {
         apply(core.granted(effect.key(), effect.grant()));
     }
 
@@ -102,7 +102,7 @@ public final class SimFetches {
         apply(core.stateChanged(header, new MemberState.Verified()));
     }
 
-    void ended(TransferHeader header, DirectoryEffect.End end) {
+    void ended(TransferHeader header, CoordinatorEffect.End end) {
         apply(core.ended(shell.now(), header, end));
     }
 
@@ -119,7 +119,7 @@ public final class SimFetches {
                 shell.id,
                 "content",
                 origin.contentBytes(),
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 origin.chunkBytes(),
                 STRIPES,
                 Optional.empty(),
@@ -154,7 +154,7 @@ public final class SimFetches {
     }
 
     private final class EffectRunner implements FetchEffect.Visitor {
-        final List<TransferDirectory.Call> calls = new ArrayList<>();
+        final List<TransferCoordinator.Call> calls = new ArrayList<>();
 
         @Override
         public void tellDirectory(FetchEffect.TellDirectory effect) {

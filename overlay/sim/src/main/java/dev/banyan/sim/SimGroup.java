@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
@@ -156,11 +156,11 @@ public final class SimGroup {
      * @return the name the transfer will have
      */
     public TransferId send(int index, long fileBytes, int chunkBytes, int stripes) {
-        return send(index, fileBytes, chunkBytes, stripes, Takers.ALL);
+        return send(index, fileBytes, chunkBytes, stripes, RecipientSet.ALL);
     }
 
     /** As {@link #send(int, long, int, int)}, to these members alone. */
-    public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, Takers takers) {
+    public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {
         SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " does not run"));
         simulation.command(index, new SimNode.SendFile(fileBytes, chunkBytes, stripes, takers));
         return source.transfers().nextId();

@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.link.LivenessSettings;
@@ -52,7 +52,7 @@ public record SimGroupSettings(
         Section live = banyan.section("live");
         AttachSettings attach = AttachSettings.from(tree.section("attach"));
         GroupCore.Settings group = new GroupCore.Settings(
-                DirectorySettings.from(bulk),
+                CoordinatorSettings.from(bulk),
                 TransferSettings.from(bulk),
                 LiveSettings.from(live, attach.orphanGrace(), unsentLimitBytes(network)),
                 StateSettings.from(banyan.section("state"), STATE_MESSAGE_BYTES),

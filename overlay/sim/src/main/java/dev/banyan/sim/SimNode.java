@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.StreamHost;
 import dev.banyan.overlay.link.LinkKind;
@@ -43,7 +43,7 @@ public final class SimNode implements SimProcess {
     }
 
     /** Lets the node send a file. */
-    record SendFile(long fileBytes, int chunkBytes, int stripes, Takers takers) {}
+    record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {}
 
     /** Lets the node send a stream. */
     record SendStream(SimProducer producer, int chunkBytes, int stripes) {}

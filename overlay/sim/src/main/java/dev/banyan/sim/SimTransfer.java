@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
@@ -24,7 +24,7 @@ public final class SimTransfer implements SimLinks.Owner {
     interface Listener {
         void linkOpened(TransferHeader header, NodeId peer);
 
-        void linkClosed(TransferHeader header, NodeId peer, TransferDirectory.Closing closing);
+        void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing);
 
         void linkDone(TransferHeader header, NodeId peer);
 
@@ -243,8 +243,8 @@ public final class SimTransfer implements SimLinks.Owner {
         }
     }
 
-    static TransferDirectory.Closing closing(boolean lost) {
-        return lost ? TransferDirectory.Closing.LOST : TransferDirectory.Closing.ORDERLY;
+    static TransferCoordinator.Closing closing(boolean lost) {
+        return lost ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
     }
 
     void closeLinksTo(NodeId peer, String reason) {
@@ -511,9 +511,9 @@ public final class SimTransfer implements SimLinks.Owner {
             if (bulk != null) {
                 byLink.remove(bulk.link);
                 simLinks.close(bulk.link, effect.reason());
-                TransferDirectory.Closing closing = effect.cause().isPeersFault()
-                        ? TransferDirectory.Closing.PEER_AT_FAULT
-                        : TransferDirectory.Closing.ORDERLY;
+                TransferCoordinator.Closing closing = effect.cause().isPeersFault()
+                        ? TransferCoordinator.Closing.PEER_AT_FAULT
+                        : TransferCoordinator.Closing.ORDERLY;
                 shell.after(0, () -> listener.linkClosed(core.header(), bulk.peer, closing));
             }
         }

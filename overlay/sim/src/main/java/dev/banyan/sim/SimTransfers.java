@@ -1,14 +1,14 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupCore;
@@ -124,14 +124,14 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     /** Begins to send a file. */
-    void send(long fileBytes, int chunkBytes, int stripes, Takers takers) {
+    void send(long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {
         TransferId id = takeId();
         TransferHeader header = new TransferHeader(
                 id,
                 shell.id,
                 "file-" + sendCount,
                 fileBytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
                 Optional.of(takers));
@@ -149,7 +149,7 @@ public final class SimTransfers implements SimTransfer.Listener {
                 shell.id,
                 "file-" + sendCount,
                 producer.mostBytes(),
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
                 Optional.empty(),
@@ -161,7 +161,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
     }
 
-    void tell(TransferDirectory.Call call) {
+    void tell(TransferCoordinator.Call call) {
         group.transfer(shell.now(), call);
     }
 
@@ -209,7 +209,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     void closed(long link, boolean processGone) {
         Dial dial = dials.remove(link);
         if (dial != null) {
-            TransferDirectory.Closing closing = SimTransfer.closing(processGone);
+            TransferCoordinator.Closing closing = SimTransfer.closing(processGone);
             tell((directory, now) -> directory.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
         } else {
             owner(link).ifPresent(t -> t.closed(link, processGone));
@@ -241,7 +241,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     @Override
-    public void linkClosed(TransferHeader header, NodeId peer, TransferDirectory.Closing closing) {
+    public void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing) {
         tell((directory, now) -> directory.bulkLinkClosed(now, header.id(), peer, closing));
     }
 
@@ -285,7 +285,7 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     // ---- what the group asks for
 
-    void start(DirectoryEffect.Start effect) {
+    void start(CoordinatorEffect.Start effect) {
         effect.header().origin().ifPresent(fetch -> fetches.started(effect.header()));
         SimTransfer transfer = new SimTransfer(
                 shell,
@@ -314,7 +314,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         shell.dial(link, SimNames.index(peer), new SimWire.Hello(shell.id, peer, new LinkKind.Bulk(id.toString())));
     }
 
-    void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+    void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         dials.entrySet().removeIf(dial -> {
             boolean unwanted = dial.getValue().equals(new Dial(effect.id(), effect.peer()));
             if (unwanted) {
@@ -328,16 +328,16 @@ public final class SimTransfers implements SimTransfer.Listener {
         }
     }
 
-    void makePlan(DirectoryEffect.MakePlan effect) {
+    void makePlan(CoordinatorEffect.MakePlan effect) {
         effect.job().run();
         shell.after(PLANNING_NANOS, () -> tell((directory, now) -> directory.planMade(now, effect.id(), effect.job())));
     }
 
-    void planned(DirectoryEffect.Planned effect) {
+    void planned(CoordinatorEffect.Planned effect) {
         later(effect.id(), transfer -> transfer.planned(effect.parents()));
     }
 
-    void end(DirectoryEffect.End effect) {
+    void end(CoordinatorEffect.End effect) {
         transfer(effect.id())
                 .map(transfer -> transfer.core().header())
                 .filter(header -> header.origin().isPresent())

@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
@@ -337,12 +337,12 @@ final class SimTree implements GroupActions, SimLinks.Owner {
     // ---- transfers and streams
 
     @Override
-    public void start(DirectoryEffect.Start effect) {
+    public void start(CoordinatorEffect.Start effect) {
         node.transfers().start(effect);
     }
 
     @Override
-    public void refused(DirectoryEffect.Refused effect) {
+    public void refused(CoordinatorEffect.Refused effect) {
         node.transfers().fetches().refused(effect.id(), effect.reason());
         // The scenario looks at what became of its transfers.
     }
@@ -353,41 +353,41 @@ final class SimTree implements GroupActions, SimLinks.Owner {
     }
 
     @Override
-    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         node.transfers().closeBulkLinks(effect);
     }
 
     @Override
-    public void makePlan(DirectoryEffect.MakePlan effect) {
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
         node.transfers().makePlan(effect);
     }
 
     @Override
-    public void planned(DirectoryEffect.Planned effect) {
+    public void planned(CoordinatorEffect.Planned effect) {
         node.transfers().planned(effect);
     }
 
     /** Limits are kept by links, and those of a simulation have none but the uplink of their node. */
     @Override
-    public void limited(DirectoryEffect.Limited effect) {}
+    public void limited(CoordinatorEffect.Limited effect) {}
 
     @Override
-    public void end(DirectoryEffect.End effect) {
+    public void end(CoordinatorEffect.End effect) {
         node.transfers().end(effect);
     }
 
     @Override
-    public void resultsChanged(DirectoryEffect.ResultsChanged effect) {
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
         // The scenario asks for the outcome.
     }
 
     @Override
-    public void fetchOrigin(DirectoryEffect.FetchOrigin effect) {
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
         node.transfers().fetches().fetch(effect);
     }
 
     @Override
-    public void lookInStore(DirectoryEffect.LookInStore effect) {
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
         node.transfers().fetches().look(effect.key());
     }
 

@@ -3,11 +3,11 @@ package dev.banyan.sim;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.TransferJacksonModule;
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -60,7 +60,7 @@ final class LargeGroup implements GroupActions {
     private final GroupCore core;
     private final Map<NodeId, TreeMessage> mail = new HashMap<>();
     private final Map<NodeId, Integer> links = new HashMap<>();
-    private final List<DirectoryEffect.MakePlan> made = new ArrayList<>();
+    private final List<CoordinatorEffect.MakePlan> made = new ArrayList<>();
     private long now = 1_000 * MILLI;
     private static final CborCodec<TreeMessage> TREE_CODEC = CborCodec.ofTreeMessages(1 << 20);
     private static final CborCodec<TransferMessage> TRANSFER_CODEC = TransferJacksonModule.codec(1 << 20);
@@ -87,7 +87,7 @@ final class LargeGroup implements GroupActions {
 
     private static TransferHeader file(NodeId source, long number) {
         TransferId id = new TransferId(source.name(), source.incarnation(), number);
-        return new TransferHeader(id, source, "file " + number, 1 << 30, FileTraits.UNKNOWN, 1 << 20, 4);
+        return new TransferHeader(id, source, "file " + number, 1 << 30, FileMetadata.UNKNOWN, 1 << 20, 4);
     }
 
     private static Member member(int index) {
@@ -106,9 +106,9 @@ final class LargeGroup implements GroupActions {
         long began = THREADS.getCurrentThreadCpuTime();
         call.run();
         longestNanos.merge(what, THREADS.getCurrentThreadCpuTime() - began, Math::max);
-        List<DirectoryEffect.MakePlan> plans = List.copyOf(made);
+        List<CoordinatorEffect.MakePlan> plans = List.copyOf(made);
         made.clear();
-        for (DirectoryEffect.MakePlan plan : plans) {
+        for (CoordinatorEffect.MakePlan plan : plans) {
             plan.job().run();
             timed("plan", () -> core.transfer(now, (directory, at) -> directory.planMade(at, plan.id(), plan.job())));
         }
@@ -303,10 +303,10 @@ final class LargeGroup implements GroupActions {
     }
 
     @Override
-    public void start(DirectoryEffect.Start effect) {}
+    public void start(CoordinatorEffect.Start effect) {}
 
     @Override
-    public void refused(DirectoryEffect.Refused effect) {
+    public void refused(CoordinatorEffect.Refused effect) {
         throw new AssertionError("the file is refused: " + effect.reason());
     }
 
@@ -314,33 +314,33 @@ final class LargeGroup implements GroupActions {
     public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {}
 
     @Override
-    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {}
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {}
 
     /** The plan comes when the turn is over; its maker has another thread. */
     @Override
-    public void makePlan(DirectoryEffect.MakePlan effect) {
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
         made.add(effect);
     }
 
     @Override
-    public void planned(DirectoryEffect.Planned effect) {}
+    public void planned(CoordinatorEffect.Planned effect) {}
 
     @Override
-    public void limited(DirectoryEffect.Limited effect) {}
+    public void limited(CoordinatorEffect.Limited effect) {}
 
     @Override
-    public void end(DirectoryEffect.End effect) {}
+    public void end(CoordinatorEffect.End effect) {}
 
     @Override
-    public void resultsChanged(DirectoryEffect.ResultsChanged effect) {
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
         core.outcome(effect.id());
     }
 
     @Override
-    public void fetchOrigin(DirectoryEffect.FetchOrigin effect) {}
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {}
 
     @Override
-    public void lookInStore(DirectoryEffect.LookInStore effect) {}
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {}
 
     @Override
     public void closePublishers() {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.Simulation;
@@ -42,7 +42,7 @@ class TakersSimulationTest {
             List<String> names = takers.stream()
                     .map(member -> group.node(member).orElseThrow().id().name())
                     .toList();
-            return new Sent(group.send(source, bytes, CHUNK, stripes, new Takers(names)), takers);
+            return new Sent(group.send(source, bytes, CHUNK, stripes, new RecipientSet(names)), takers);
         }
 
         boolean isAtAll(SimGroup group) {

@@ -62,17 +62,17 @@ final class BulkCodec {
      * Reads a frame; neither its indices nor its reference count change. What follows the fields of a control frame is of a later version and is
      * skipped.
      *
-     * @return {@link Incoming.Malformed} for whatever breaks a rule; nothing is thrown
+     * @return {@link DecodedFrame.Malformed} for whatever breaks a rule; nothing is thrown
      */
-    Incoming decode(Frame frame) {
+    DecodedFrame decode(Frame frame) {
         ByteBuf in = frame.payload().duplicate();
         try {
             return read(frame.type(), in);
         } catch (IndexOutOfBoundsException e) {
-            return new Incoming.Malformed("frame type " + frame.type() + " is too short with "
+            return new DecodedFrame.Malformed("frame type " + frame.type() + " is too short with "
                     + frame.payload().readableBytes() + " bytes");
         } catch (Refused e) {
-            return new Incoming.Malformed(e.reason);
+            return new DecodedFrame.Malformed(e.reason);
         }
     }
 
@@ -90,46 +90,47 @@ final class BulkCodec {
         return frame.accept(new Encoder(allocator));
     }
 
-    private Incoming read(int type, ByteBuf in) throws Refused {
+    private DecodedFrame read(int type, ByteBuf in) throws Refused {
         return switch (type) {
             case HAVE_MAP ->
-                new Incoming.Control(new BulkFrame.HaveMap(
+                new DecodedFrame.Control(new BulkFrame.HaveMap(
                         bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())));
             case HAVE -> have(in);
             case UPSTREAM -> upstream(in);
-            case STOPPED -> new Incoming.Control(new BulkFrame.Stopped(sum(in, "stopped")));
-            case GRANT -> new Incoming.Control(new BulkFrame.Grant(sum(in, "grant")));
+            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
+            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(sum(in, "grant")));
             case REQUEST -> request(in);
-            case PURE_RELAY -> new Incoming.Control(new BulkFrame.PureRelay());
+            case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
-                new Incoming.Control(new BulkFrame.PagesWanted(1 + index(in, "a wish for pages", header.pageCount())));
+                new DecodedFrame.Control(
+                        new BulkFrame.PagesWanted(1 + index(in, "a wish for pages", header.pageCount())));
             case PAGE -> page(in);
             case CHUNK -> chunk(in);
             default -> throw new Refused("frame type " + type + " is unknown on a bulk link");
         };
     }
 
-    private Incoming have(ByteBuf in) throws Refused {
+    private DecodedFrame have(ByteBuf in) throws Refused {
         int first = index(in, "have", header.chunkCount());
         int last = index(in, "have", header.chunkCount());
         if (first > last) {
             throw new Refused("have from chunk " + first + " to " + last);
         }
-        return new Incoming.Control(new BulkFrame.Have(first, last));
+        return new DecodedFrame.Control(new BulkFrame.Have(first, last));
     }
 
-    private Incoming upstream(ByteBuf in) throws Refused {
+    private DecodedFrame upstream(ByteBuf in) throws Refused {
         int count = in.readUnsignedByte();
         long stripes = in.readLong();
         try {
-            return new Incoming.Control(new BulkFrame.Upstream(new StripeSet(count, stripes)));
+            return new DecodedFrame.Control(new BulkFrame.Upstream(new StripeSet(count, stripes)));
         } catch (IllegalArgumentException e) {
             throw new Refused("upstream: " + e.getMessage());
         }
     }
 
-    private Incoming request(ByteBuf in) throws Refused {
+    private DecodedFrame request(ByteBuf in) throws Refused {
         int count = in.readUnsignedShort();
         if (count == 0 || count > REQUEST_MAX) {
             throw new Refused("request of " + count + " chunks, allowed are 1 to " + REQUEST_MAX);
@@ -144,10 +145,10 @@ final class BulkCodec {
             indexes.add(index);
             before = index;
         }
-        return new Incoming.Control(new BulkFrame.Request(indexes));
+        return new DecodedFrame.Control(new BulkFrame.Request(indexes));
     }
 
-    private static Incoming end(ByteBuf in) throws Refused {
+    private static DecodedFrame end(ByteBuf in) throws Refused {
         long fileBytes = sum(in, "end");
         byte[] digest = new byte[Digests.DIGEST_BYTES];
         in.readBytes(digest);
@@ -155,10 +156,10 @@ final class BulkCodec {
         if (!end.isRight()) {
             throw new Refused("the end of the stream is not as the source made it: its checksum is another");
         }
-        return new Incoming.Control(end);
+        return new DecodedFrame.Control(end);
     }
 
-    private Incoming page(ByteBuf in) throws Refused {
+    private DecodedFrame page(ByteBuf in) throws Refused {
         int page = index(in, "page", header.pageCount());
         int bytes = in.readableBytes() - PAGE_CHECK_BYTES;
         int expected = header.pageBytes(page) + header.pageSumBytes(page);
@@ -170,7 +171,7 @@ final class BulkCodec {
         if (pageCheck(in.nioBuffer(begin, end - begin)) != in.getInt(end)) {
             throw new Refused("page " + page + " is not as the source made it: its checksum is another");
         }
-        return new Incoming.Page(page, header.pageBytes(page));
+        return new DecodedFrame.Page(page, header.pageBytes(page));
     }
 
     /**
@@ -185,7 +186,7 @@ final class BulkCodec {
         return (int) check.getValue();
     }
 
-    private Incoming chunk(ByteBuf in) throws Refused {
+    private DecodedFrame chunk(ByteBuf in) throws Refused {
         int index = index(in, "chunk", header.chunkCount());
         int most = header.chunkLength(index);
         // The last one of a stream may be shorter, and only the core knows which that is.
@@ -193,7 +194,7 @@ final class BulkCodec {
         if (!fits) {
             throw new Refused("chunk " + index + " with " + in.readableBytes() + " instead of " + most + " bytes");
         }
-        return new Incoming.Chunk(index, in.readableBytes());
+        return new DecodedFrame.Chunk(index, in.readableBytes());
     }
 
     private static int index(ByteBuf in, String what, int count) throws Refused {

@@ -21,7 +21,7 @@ final class ChunkIntake {
     private final BooleanSupplier moreToCome;
     private final ChunkMemory memory;
     private final Pages pages;
-    private final Meter meter;
+    private final TransferMeter meter;
     private final LongSupplier nanoClock;
     private final Consumer<TransferCore.Call> calls;
     private final boolean checksAtOnce;
@@ -36,7 +36,7 @@ final class ChunkIntake {
             BooleanSupplier moreToCome,
             ChunkMemory memory,
             Pages pages,
-            Meter meter,
+            TransferMeter meter,
             LongSupplier nanoClock,
             Consumer<TransferCore.Call> calls,
             int checkAtOnceBytes) {

@@ -19,11 +19,16 @@ final class ChunkSender {
     private final TransferFile file;
     private final DiskQueue disk;
     private final ChunkMemory memory;
-    private final Meter meter;
+    private final TransferMeter meter;
     private final Consumer<TransferCore.Call> calls;
     private final Map<Integer, List<Outgoing>> reading = new HashMap<>();
 
-    ChunkSender(TransferFile file, DiskQueue disk, ChunkMemory memory, Meter meter, Consumer<TransferCore.Call> calls) {
+    ChunkSender(
+            TransferFile file,
+            DiskQueue disk,
+            ChunkMemory memory,
+            TransferMeter meter,
+            Consumer<TransferCore.Call> calls) {
         this.file = file;
         this.disk = disk;
         this.memory = memory;
@@ -33,12 +38,12 @@ final class ChunkSender {
 
     /** One chunk on its way to one link. */
     static final class Outgoing {
-        private final Port port;
+        private final BulkLinkPort port;
         private final int index;
         private @Nullable ByteBuf frame;
         private boolean dropped;
 
-        private Outgoing(Port port, int index) {
+        private Outgoing(BulkLinkPort port, int index) {
             this.port = port;
             this.index = index;
         }
@@ -53,7 +58,7 @@ final class ChunkSender {
     }
 
     /** Sends a chunk as soon as the link can take it and the bytes are there. */
-    void send(Port port, int index) {
+    void send(BulkLinkPort port, int index) {
         Outgoing outgoing = new Outgoing(port, index);
         port.outbox().add(outgoing);
         ByteBuf frame = memory.find(index);
@@ -66,7 +71,7 @@ final class ChunkSender {
     }
 
     /** Sends on what waits for the link. */
-    void pump(Port port) {
+    void pump(BulkLinkPort port) {
         Link link = port.link();
         Outgoing next = port.outbox().peek();
         while (link != null && next != null && next.frame != null && link.writable()) {
@@ -82,7 +87,7 @@ final class ChunkSender {
     }
 
     /** Drops what waits for a link that is gone. */
-    void dropAll(Port port) {
+    void dropAll(BulkLinkPort port) {
         port.outbox().forEach(Outgoing::drop);
         port.outbox().clear();
     }

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.disk.EarlierCopy;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
-import dev.banyan.overlay.bulk.disk.StandingFile;
+import dev.banyan.overlay.bulk.disk.ExistingFile;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.PartialCopy;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
@@ -40,7 +40,7 @@ final class Recovery {
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
-    private final Meter meter;
+    private final TransferMeter meter;
     private final IntPredicate lacks;
     private final Consumer<TransferCore.Call> calls;
     /** Claimed chunks whose pages are held. */
@@ -61,13 +61,13 @@ final class Recovery {
     /** What is checked is the file that has the name already, and nothing of it has been wrong yet. */
     private boolean comparing;
     /** That file, of which some may have to be copied; null if there was none. */
-    private @Nullable StandingFile standing;
+    private @Nullable ExistingFile standing;
     /** The file is a stream, and its end is known. */
     private boolean streamEnded;
 
     private boolean copying;
     private Runnable afterCopy = () -> {};
-    private final VersionReuse reuse;
+    private final DeltaTransfer reuse;
     /** Something had the name when this began. */
     private boolean replaces;
 
@@ -77,7 +77,7 @@ final class Recovery {
             TransferFile file,
             DiskQueue disk,
             Pages pages,
-            Meter meter,
+            TransferMeter meter,
             IntPredicate lacks,
             Consumer<TransferCore.Call> calls) {
         this.header = header;
@@ -87,7 +87,7 @@ final class Recovery {
         this.meter = meter;
         this.lacks = lacks;
         this.calls = calls;
-        this.reuse = new VersionReuse(
+        this.reuse = new DeltaTransfer(
                 header,
                 file,
                 disk,
@@ -168,7 +168,7 @@ final class Recovery {
         }
     }
 
-    private void opened(ReceiveStore receiving) {
+    private void opened(IncomingFile receiving) {
         replaces = receiving.replaces();
         receiving.earlier().ifPresent(this::takeUp);
         receiving.standing().ifPresent(this::compare);
@@ -176,7 +176,7 @@ final class Recovery {
         checkNext();
     }
 
-    private void compare(StandingFile former) {
+    private void compare(ExistingFile former) {
         standing = former;
         comparing = true;
         waiting.set(0, former.chunkCount());
@@ -193,7 +193,7 @@ final class Recovery {
         tell((core, now) -> core.mayHave(now, chunks));
     }
 
-    private void takeUp(EarlierCopy earlier) {
+    private void takeUp(PartialCopy earlier) {
         waiting.or(earlier.claimed());
         // What was left of a stream may be longer than the one that comes.
         clearBehindTheEnd(waiting);

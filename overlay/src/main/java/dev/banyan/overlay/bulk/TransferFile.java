@@ -1,17 +1,17 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.disk.Admission;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.Digests;
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.bulk.disk.ExistingFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Fingerprints;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
-import dev.banyan.overlay.bulk.disk.StandingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
@@ -56,11 +56,11 @@ final class TransferFile {
     private final boolean grows;
 
     private final @Nullable Path directory;
-    private final LeftOvers leftOvers;
-    private final Directories directories;
+    private final PartialCopyCleaner leftOvers;
+    private final DirectoryStore directories;
     private final FileOpener opener;
-    private volatile Admission admission = Admission.ALWAYS;
-    private @Nullable ReceiveStore copy;
+    private volatile CommitGuard admission = CommitGuard.ALWAYS;
+    private @Nullable IncomingFile copy;
     private @Nullable StoreException failure;
     private boolean closed;
 
@@ -70,8 +70,8 @@ final class TransferFile {
             @Nullable ChunkFile source,
             boolean grows,
             @Nullable Path directory,
-            LeftOvers leftOvers,
-            Directories directories,
+            PartialCopyCleaner leftOvers,
+            DirectoryStore directories,
             FileOpener opener) {
         this.header = header;
         this.allocator = allocator;
@@ -86,21 +86,28 @@ final class TransferFile {
     /** The original. */
     static TransferFile original(TransferHeader header, SourceContent source, ByteBufAllocator allocator) {
         return new TransferFile(
-                header, allocator, source, false, null, LeftOvers.NONE, Directories.NONE, FileOpener.SYSTEM);
+                header,
+                allocator,
+                source,
+                false,
+                null,
+                PartialCopyCleaner.NONE,
+                DirectoryStore.NONE,
+                FileOpener.SYSTEM);
     }
 
     /** What the source still gets as a stream. */
     static TransferFile streamed(TransferHeader header, StreamedFile source, ByteBufAllocator allocator) {
         return new TransferFile(
-                header, allocator, source, true, null, LeftOvers.NONE, Directories.NONE, FileOpener.SYSTEM);
+                header, allocator, source, true, null, PartialCopyCleaner.NONE, DirectoryStore.NONE, FileOpener.SYSTEM);
     }
 
     /** A copy to be made in a directory; touches the disk no earlier than {@link #open}. */
     static TransferFile copy(
             TransferHeader header,
             Path directory,
-            LeftOvers leftOvers,
-            Directories directories,
+            PartialCopyCleaner leftOvers,
+            DirectoryStore directories,
             FileOpener opener,
             ByteBufAllocator allocator) {
         return new TransferFile(header, allocator, null, false, directory, leftOvers, directories, opener);
@@ -108,12 +115,16 @@ final class TransferFile {
 
     /** A copy that this node fetches from outside the group; as {@link #copy}. */
     static TransferFile growing(
-            TransferHeader header, Path directory, LeftOvers leftOvers, FileOpener opener, ByteBufAllocator allocator) {
-        return new TransferFile(header, allocator, null, true, directory, leftOvers, Directories.NONE, opener);
+            TransferHeader header,
+            Path directory,
+            PartialCopyCleaner leftOvers,
+            FileOpener opener,
+            ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, true, directory, leftOvers, DirectoryStore.NONE, opener);
     }
 
     /** Sets who decides whether the copy may take its name. Call before {@link #open}; any thread. */
-    TransferFile admittedBy(Admission decider) {
+    TransferFile admittedBy(CommitGuard decider) {
         admission = decider;
         return this;
     }
@@ -152,7 +163,7 @@ final class TransferFile {
      *
      * @throws StoreException with the reason why this node cannot have the file
      */
-    synchronized ReceiveStore open() throws StoreException {
+    synchronized IncomingFile open() throws StoreException {
         if (failure != null) {
             throw failure;
         }
@@ -166,8 +177,8 @@ final class TransferFile {
                 copy = leftOvers.areKept()
                                 || header.origin().isPresent()
                                 || header.release().isPresent()
-                        ? ReceiveStore.resume(directory, header, directories, opener)
-                        : ReceiveStore.open(
+                        ? IncomingFile.resume(directory, header, directories, opener)
+                        : IncomingFile.open(
                                 directory,
                                 header.fileName(),
                                 Digests.token(header.id().toString()),
@@ -188,7 +199,7 @@ final class TransferFile {
      * @param page the digests of its page, as they travel; asked for once per page
      */
     void store(int index, ByteBuf frame, Supplier<byte[]> page) throws StoreException {
-        ReceiveStore store = open();
+        IncomingFile store = open();
         store.write(header.chunkOffset(index), content(frame));
         store.claim(index, page);
     }
@@ -210,7 +221,7 @@ final class TransferFile {
             frames.add(frame);
         }
         byte[] page = pages.build(0, chunks);
-        Optional<StandingFile> standing = open().standing();
+        Optional<ExistingFile> standing = open().standing();
         if (standing.isPresent() && standing.get().is(content)) {
             return page;
         }
@@ -227,9 +238,9 @@ final class TransferFile {
      * @param pages hold the pages of all of them
      */
     BitSet takeUp(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
-        ReceiveStore store = open();
+        IncomingFile store = open();
         BitSet right = new BitSet();
-        Optional<StandingFile> standing = store.standing();
+        Optional<ExistingFile> standing = store.standing();
         Reading reading = standing.<Reading>map(file -> file::look).orElse(store::read);
         chunks.forEach((index, check) -> {
             if (isRight(index, reading, check)) {
@@ -278,7 +289,7 @@ final class TransferFile {
      * @return whether there are more
      */
     boolean copyOver(long bytes, Pages pages) throws StoreException {
-        StandingFile standing = open().standing().orElse(null);
+        ExistingFile standing = open().standing().orElse(null);
         long room = bytes;
         int index = standing == null ? -1 : standing.nextToCopy();
         while (standing != null && index >= 0 && room > 0) {
@@ -289,7 +300,7 @@ final class TransferFile {
         return index >= 0;
     }
 
-    private void copyOver(int index, StandingFile standing, Pages pages) throws StoreException {
+    private void copyOver(int index, ExistingFile standing, Pages pages) throws StoreException {
         ByteBuf frame = read(index, standing::look);
         try {
             if (!pages.checkOf(index).matches(frame)) {
@@ -312,8 +323,8 @@ final class TransferFile {
 
     /** Reads one chunk, from the file that has the name already if it was found right there. */
     private void readCopy(long position, int length, ByteBuf into) throws StoreException {
-        ReceiveStore store = open();
-        Optional<StandingFile> standing = store.standing();
+        IncomingFile store = open();
+        Optional<ExistingFile> standing = store.standing();
         if (standing.isEmpty()
                 || !standing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
             store.read(position, length, into);
@@ -356,8 +367,8 @@ final class TransferFile {
     }
 
     /** Makes the whole copy durable and gives it its name, of which the other hears before. */
-    void finish(Naming naming) throws StoreException {
-        ReceiveStore store = open();
+    void finish(CommitListener naming) throws StoreException {
+        IncomingFile store = open();
         if (header.isStream()) {
             store.endsAt(header.fileBytes());
         }

@@ -7,13 +7,13 @@ import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
-import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.actor.CborCodec;
@@ -59,8 +59,8 @@ public final class TransferJacksonModule extends RecordModule {
                         TransferId.class,
                         TransferLimit.class,
                         TransferHeader.class,
-                        FileTraits.class,
-                        Takers.class,
+                        FileMetadata.class,
+                        RecipientSet.class,
                         OriginFetch.class,
                         Release.class,
                         RollbackTarget.class,

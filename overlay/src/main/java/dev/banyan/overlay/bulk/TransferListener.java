@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.disk.Admission;
-import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -29,11 +29,11 @@ public interface TransferListener {
     }
 
     /** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
-    default Admission admission() {
-        return Admission.ALWAYS;
+    default CommitGuard admission() {
+        return CommitGuard.ALWAYS;
     }
 
-    /** What was received is about to get its name; as {@link Naming#about}. */
+    /** What was received is about to get its name; as {@link CommitListener#about}. */
     default void naming(Path target, Path what, boolean wasThere) throws StoreException {}
 
     /** The end of a stream is known here. */

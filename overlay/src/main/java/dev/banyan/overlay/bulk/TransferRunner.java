@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
@@ -73,8 +73,8 @@ public final class TransferRunner {
             Pacer sourceLimit,
             ByteBufAllocator allocator,
             FileOpener opener,
-            LeftOvers leftOvers,
-            Directories directories,
+            PartialCopyCleaner leftOvers,
+            DirectoryStore directories,
             TransferListener listener) {}
 
     /** What waits to be written is that part of the window at most, so that no peer waits for credit because of it. */
@@ -88,17 +88,17 @@ public final class TransferRunner {
     private final Pages pages;
     private final VerifiedFile verified;
     private final ChunkMemory memory;
-    private final Meter meter = new Meter();
+    private final TransferMeter meter = new TransferMeter();
     private final ChunkWrites writes;
     private final ChunkIntake intake;
     private final ChunkSender sender;
-    private final EffectRunner effects;
+    private final TransferEffectRunner effects;
     private final Recovery recovery;
     /** In a rehearsal: what is done in place of taking the file. */
-    private @Nullable Rehearsal rehearsal;
+    private @Nullable DryRunReceiver rehearsal;
 
     private final AwaitedPages awaited;
-    private final Map<Integer, Port> ports = new LinkedHashMap<>();
+    private final Map<Integer, BulkLinkPort> ports = new LinkedHashMap<>();
     private final Deque<TransferCore.Call> calls = new ArrayDeque<>();
     private final Alarm wake;
     private final Alarm snapshots;
@@ -152,7 +152,7 @@ public final class TransferRunner {
         snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
         recovery = new Recovery(core.header(), file, disk, pages, meter, core::lacks, this::handle);
         awaited = new AwaitedPages(pages, page -> handle((present, now) -> present.pageReady(now, page)));
-        effects = new EffectRunner(this, wiring, ports, file, disk, pages, intake, recovery, sender, awaited);
+        effects = new TransferEffectRunner(this, wiring, ports, file, disk, pages, intake, recovery, sender, awaited);
     }
 
     private static ChunkWrites.Pace pace(BulkSettings settings, long windowBytes) {
@@ -208,13 +208,13 @@ public final class TransferRunner {
      * @param fetch is given the copy to fill, on the transfer's event loop: it must go on elsewhere
      */
     public static TransferRunner fetch(
-            Wiring wiring, TransferCore core, Path directory, CompletionStage<?> left, Consumer<GrowingCopy> fetch) {
+            Wiring wiring, TransferCore core, Path directory, CompletionStage<?> left, Consumer<DownloadWriter> fetch) {
         TransferFile file =
                 TransferFile.growing(core.header(), directory, wiring.leftOvers(), wiring.opener(), wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         left.thenRun(() -> runner.execute(() -> {
             if (!runner.over) {
-                fetch.accept(new GrowingCopy(
+                fetch.accept(new DownloadWriter(
                         core.header(),
                         file,
                         wiring.allocator(),
@@ -251,7 +251,7 @@ public final class TransferRunner {
      */
     public static TransferRunner rehearse(Wiring wiring, TransferCore core, Path directory) {
         TransferRunner runner = receiver(wiring, core, directory);
-        Rehearsal rehearsal = new Rehearsal(
+        DryRunReceiver rehearsal = new DryRunReceiver(
                 core.header(),
                 directory,
                 wiring.directories(),
@@ -302,7 +302,7 @@ public final class TransferRunner {
      * @param role what the peer is to this node in the tree
      */
     public LinkListener linkListener(NodeId peer, LinkRole role) {
-        return new Port(this, peer, role);
+        return new BulkLinkPort(this, peer, role);
     }
 
     /**
@@ -352,7 +352,7 @@ public final class TransferRunner {
     }
 
     /** Brings what the thread of a fetch tells to the transfer's loop. */
-    private final class Growth implements GrowingCopy.Listener {
+    private final class Growth implements DownloadWriter.Listener {
         @Override
         public void chunk(int index, byte[] digests) {
             execute(() -> {
@@ -452,7 +452,7 @@ public final class TransferRunner {
         }
     }
 
-    void opened(Port port, Link link) {
+    void opened(BulkLinkPort port, Link link) {
         if (over) {
             link.close("the transfer is over at this node");
             return;
@@ -463,7 +463,7 @@ public final class TransferRunner {
         handle((core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role()));
     }
 
-    void closed(Port port, LinkEnd end) {
+    void closed(BulkLinkPort port, LinkEnd end) {
         sender.dropAll(port);
         if (ports.remove(port.number()) != null) {
             handle((core, now) -> core.linkClosed(now, port.number()));
@@ -473,21 +473,21 @@ public final class TransferRunner {
         }
     }
 
-    void suspected(Port port, boolean suspected) {
+    void suspected(BulkLinkPort port, boolean suspected) {
         if (ports.containsKey(port.number())) {
             handle((core, now) -> core.linkSuspected(now, port.number(), suspected));
         }
     }
 
-    void drained(Port port) {
+    void drained(BulkLinkPort port) {
         sender.pump(port);
     }
 
-    void received(Port port, BulkFrame frame) {
+    void received(BulkLinkPort port, BulkFrame frame) {
         handle((core, now) -> core.frameReceived(now, port.number(), frame));
     }
 
-    void receivedPage(Port port, Incoming.Page page, ByteBuf payload) {
+    void receivedPage(BulkLinkPort port, DecodedFrame.Page page, ByteBuf payload) {
         if (over) {
             payload.release();
             return;
@@ -496,7 +496,7 @@ public final class TransferRunner {
         handle((core, now) -> core.pageReceived(now, port.number(), page.page(), page.bytes(), handle));
     }
 
-    void receivedChunk(Port port, Incoming.Chunk chunk, ByteBuf payload) {
+    void receivedChunk(BulkLinkPort port, DecodedFrame.Chunk chunk, ByteBuf payload) {
         if (over) {
             payload.release();
             return;
@@ -602,7 +602,7 @@ public final class TransferRunner {
         handle(TransferCore::tick);
     }
 
-    private void closeLink(Port port, String reason) {
+    private void closeLink(BulkLinkPort port, String reason) {
         Link link = port.link();
         if (link != null) {
             link.close(reason);
@@ -619,9 +619,9 @@ public final class TransferRunner {
             rehearsal.cancel();
         }
         calls.clear();
-        List<Port> open = List.copyOf(ports.values());
+        List<BulkLinkPort> open = List.copyOf(ports.values());
         ports.clear();
-        for (Port port : open) {
+        for (BulkLinkPort port : open) {
             sender.dropAll(port);
             closeLink(port, "the transfer is over at this node");
         }

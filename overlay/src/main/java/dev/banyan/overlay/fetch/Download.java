@@ -1,6 +1,6 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.bulk.GrowingCopy;
+import dev.banyan.overlay.bulk.DownloadWriter;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
@@ -50,7 +50,7 @@ final class Download {
     }
 
     /** Starts filling the copy; returns at once. */
-    void begin(GrowingCopy copy) {
+    void begin(DownloadWriter copy) {
         heartbeat();
         origins.blocking().execute(() -> run(copy));
     }
@@ -61,7 +61,7 @@ final class Download {
         download.cancel();
     }
 
-    private void run(GrowingCopy copy) {
+    private void run(DownloadWriter copy) {
         DownloadFailure wrong = DownloadFailure.WRONG_AFTER_RESUMING;
         try {
             long offset = copy.resume();
@@ -81,7 +81,7 @@ final class Download {
         }
     }
 
-    private void fail(GrowingCopy copy, DownloadFailure failure, IOException cause) {
+    private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
             // First, because the transfer ends with its copy.
             listener.failed(failure, cause);

@@ -5,14 +5,14 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -182,7 +182,7 @@ public final class Fetches {
     }
 
     /** This node is to supply the content. */
-    public void fetch(DirectoryEffect.FetchOrigin effect) {
+    public void fetch(CoordinatorEffect.FetchOrigin effect) {
         apply(core.granted(effect.key(), effect.grant()));
     }
 
@@ -200,7 +200,7 @@ public final class Fetches {
     }
 
     /** Runs a transfer after {@link #growth}. */
-    public TransferRunner start(DirectoryEffect.Start effect, TransferCore transfer, TransferListener listener) {
+    public TransferRunner start(CoordinatorEffect.Start effect, TransferCore transfer, TransferListener listener) {
         TransferHeader header = effect.header();
         CachedFile cached = serving.remove(header.id());
         if (cached != null) {
@@ -254,12 +254,12 @@ public final class Fetches {
     }
 
     /** A transfer of downloaded content has ended here. */
-    public void ended(TransferHeader header, DirectoryEffect.End end) {
+    public void ended(TransferHeader header, CoordinatorEffect.End end) {
         apply(core.ended(now(), header, end));
     }
 
     /** The header of a new transfer of this node. Any thread. */
-    TransferHeader header(String name, long bytes, Takers takers, OriginFetch fetch) {
+    TransferHeader header(String name, long bytes, RecipientSet takers, OriginFetch fetch) {
         GroupSettings settings = host.settings();
         TransferId id = new TransferId(
                 host.self().name(),
@@ -272,7 +272,7 @@ public final class Fetches {
                 host.self(),
                 name,
                 bytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
                 Optional.of(takers),
@@ -389,7 +389,7 @@ public final class Fetches {
     }
 
     private final class EffectRunner implements FetchEffect.Visitor {
-        final Deque<TransferDirectory.Call> calls = new ArrayDeque<>();
+        final Deque<TransferCoordinator.Call> calls = new ArrayDeque<>();
         private final @Nullable IOException cause;
 
         EffectRunner(@Nullable IOException cause) {
@@ -409,7 +409,7 @@ public final class Fetches {
             TransferHeader header = header(
                     want.name,
                     content.bytes(),
-                    preload == null ? Takers.ALL : preload.takers(),
+                    preload == null ? RecipientSet.ALL : preload.takers(),
                     new OriginFetch(effect.key(), effect.grant(), preload != null));
             want.growth.comesFrom(From.ORIGIN);
             want.download = new Download(
@@ -468,7 +468,7 @@ public final class Fetches {
             return;
         }
         TransferHeader header =
-                header("cached content", file.sizeBytes(), Takers.ALL, new OriginFetch(key, effect.grant()));
+                header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
         boolean taken = group.later(() -> {
             serving.put(header.id(), file);
             transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -36,5 +36,5 @@ final class PendingFetch {
      * @param limit what each member may send of it, in bits per second; 0 for no limit
      * @param begun completes when the transfer has started
      */
-    record Preload(Takers takers, long limit, CompletableFuture<Transfer> begun) {}
+    record Preload(RecipientSet takers, long limit, CompletableFuture<Transfer> begun) {}
 }

@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.origin.Origin;
@@ -62,7 +62,7 @@ public final class Preloads {
      * @param limit what each member sends of it, bits per second; 0 for no limit
      * @return completes when it is on its way to them
      */
-    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, Takers takers, long limit) {
+    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet takers, long limit) {
         PendingFetch.Preload preload = new PendingFetch.Preload(takers, limit, new CompletableFuture<>());
         var unused = fetches.requests()
                 .submit(() -> options.onlyFromGroup() && options.digest().isPresent()

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.NodeId;
@@ -36,7 +36,7 @@ public sealed interface GroupCommand {
             implements GroupCommand {}
 
     /** The application changes or ends a transfer that it has begun, or the node's up-limit has changed. */
-    record ChangeTransfers(TransferDirectory.Call how) implements GroupCommand {}
+    record ChangeTransfers(TransferCoordinator.Call how) implements GroupCommand {}
 
     /** @param nodeStops the node stops: what is unfinished stays on disk for its next start */
     record Leave(boolean nodeStops) implements GroupCommand {}

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
@@ -435,12 +435,12 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     @Override
-    public void start(DirectoryEffect.Start effect) {
+    public void start(CoordinatorEffect.Start effect) {
         transfers.start(effect, core.newTransfer(effect));
     }
 
     @Override
-    public void refused(DirectoryEffect.Refused effect) {
+    public void refused(CoordinatorEffect.Refused effect) {
         transfers.refused(effect);
     }
 
@@ -450,12 +450,12 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     @Override
-    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         transfers.closeBulkLinks(effect);
     }
 
     @Override
-    public void makePlan(DirectoryEffect.MakePlan effect) {
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
         PlannerThread.run(
                 effect.job(),
                 fault -> later(() -> {
@@ -468,32 +468,32 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     @Override
-    public void planned(DirectoryEffect.Planned effect) {
+    public void planned(CoordinatorEffect.Planned effect) {
         transfers.planned(effect);
     }
 
     @Override
-    public void limited(DirectoryEffect.Limited effect) {
+    public void limited(CoordinatorEffect.Limited effect) {
         transfers.limited(effect);
     }
 
     @Override
-    public void end(DirectoryEffect.End effect) {
+    public void end(CoordinatorEffect.End effect) {
         transfers.end(effect, core.outcome(effect.id()));
     }
 
     @Override
-    public void resultsChanged(DirectoryEffect.ResultsChanged effect) {
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
         transfers.resultsChanged(effect.id(), core.outcome(effect.id()));
     }
 
     @Override
-    public void fetchOrigin(DirectoryEffect.FetchOrigin effect) {
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
         transfers.fetches().fetch(effect);
     }
 
     @Override
-    public void lookInStore(DirectoryEffect.LookInStore effect) {
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
         transfers.fetches().look(effect.key());
     }
 

@@ -7,7 +7,7 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.survey.LastPlacement;
@@ -385,7 +385,7 @@ public final class GroupSession {
     }
 
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
-        Takers takers = sender.takers(uri.getPath(), to);
+        RecipientSet takers = sender.takers(uri.getPath(), to);
         return loop.transfers().fetches().preloads().preload(uri, options, takers, to.limitBitsPerSecond());
     }
 

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -49,7 +49,7 @@ public record GroupSettings(
         int rootPreference,
         AttachSettings attach,
         BuilderSettings builder,
-        DirectorySettings directory,
+        CoordinatorSettings directory,
         LiveSettings live,
         TopicSettings topic,
         StateSettings state,
@@ -87,7 +87,7 @@ public record GroupSettings(
         if (Integer.bitCount(chunkBytesMax) != 1) {
             throw bulk.bad("max-chunk", "must be a power of two, was " + chunkBytesMax);
         }
-        DirectorySettings directory = DirectorySettings.from(bulk);
+        CoordinatorSettings directory = CoordinatorSettings.from(bulk);
         int controlBytesMax = link.controlFrameLimit();
         if (directory.inlineMax() > 0 && directory.inlineMax() > controlBytesMax - ANNOUNCEMENT_BYTES_MAX) {
             throw bulk.bad(

@@ -49,7 +49,7 @@ public final class Hooks implements AutoCloseable {
     private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
     private final HookSettings settings;
-    private final HookNotes notes;
+    private final HookRecords notes;
     private final BiConsumer<Path, String> succeeded;
     /** Decides who has its turn; the only thread for {@link #turns}. */
     private final ThreadPoolExecutor desk;
@@ -61,7 +61,7 @@ public final class Hooks implements AutoCloseable {
     private volatile boolean abandoned;
 
     /** @param told hears how it has ended; must not block */
-    private record Job(HookNote note, Consumer<HookRun> told) {
+    private record Job(HookRecord note, Consumer<HookRun> told) {
         boolean isOfSameTransfer(Job other) {
             return note.transfer().equals(other.note.transfer());
         }
@@ -79,9 +79,9 @@ public final class Hooks implements AutoCloseable {
 
     /** What is to be run when something has its name: {@link Hooks#owe} gives it. */
     public static final class Owed {
-        private final HookNote note;
+        private final HookRecord note;
 
-        private Owed(HookNote note) {
+        private Owed(HookRecord note) {
             this.note = note;
         }
     }
@@ -96,7 +96,7 @@ public final class Hooks implements AutoCloseable {
     public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> succeeded) {
         this.succeeded = succeeded;
         this.settings = settings;
-        this.notes = new HookNotes(directory);
+        this.notes = new HookRecords(directory);
         this.desk = threads(1, "banyan-" + node + "-hooks");
         this.runs = threads(RUNS_MAX, "banyan-" + node + "-hook");
     }
@@ -125,7 +125,7 @@ public final class Hooks implements AutoCloseable {
     }
 
     private void runWhatIsOwed() {
-        for (HookNote note : notes.all()) {
+        for (HookRecord note : notes.all()) {
             if (note.result().isPresent()) {
                 if (!Files.exists(note.path(), LinkOption.NOFOLLOW_LINKS)) {
                     notes.remove(note);
@@ -171,8 +171,8 @@ public final class Hooks implements AutoCloseable {
     public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
             throws StoreException {
         try {
-            HookNote note = HookNote.owed(header, target, what, version, wasThere);
-            Optional<HookNote> known =
+            HookRecord note = HookRecord.owed(header, target, what, version, wasThere);
+            Optional<HookRecord> known =
                     notes.find(note.target(), note.transfer()).filter(earlier -> earlier.inode() == note.inode());
             if (known.isEmpty()) {
                 notes.write(note);
@@ -205,7 +205,7 @@ public final class Hooks implements AutoCloseable {
      */
     public void report(String target, String transfer, HookRun last, Consumer<HookRun> told) {
         desk.execute(() -> {
-            Optional<HookNote> note = notes.find(target, transfer);
+            Optional<HookRecord> note = notes.find(target, transfer);
             Turn turn = turns.get(target);
             Job waiting = note.map(known -> new Job(known, told)).orElse(null);
             if (waiting != null && turn != null && turn.now.isOfSameTransfer(waiting)) {
@@ -215,7 +215,7 @@ public final class Hooks implements AutoCloseable {
             } else {
                 HookRun unfinished =
                         HookRun.failed("the node stopped before the hook had ended; send the file again", List.of());
-                told.accept(note.flatMap(HookNote::result).orElse(last.over() ? last : unfinished));
+                told.accept(note.flatMap(HookRecord::result).orElse(last.over() ? last : unfinished));
             }
         });
     }
@@ -248,7 +248,7 @@ public final class Hooks implements AutoCloseable {
         tell(job, HookRun.failed("another version arrived before the hook could run", List.of()));
     }
 
-    private void begin(HookNote note) {
+    private void begin(HookRecord note) {
         if (stopping) {
             ended(note, Optional.empty());
         } else {
@@ -260,7 +260,7 @@ public final class Hooks implements AutoCloseable {
     }
 
     /** @return how it has ended; empty if it is owed still */
-    private Optional<HookRun> work(HookNote note) {
+    private Optional<HookRun> work(HookRecord note) {
         Optional<HookRun> known = known(note);
         if (known.isPresent() || stopping) {
             return known;
@@ -290,14 +290,14 @@ public final class Hooks implements AutoCloseable {
         }
     }
 
-    private void removeOthersThatHaveEnded(HookNote note) {
+    private void removeOthersThatHaveEnded(HookRecord note) {
         notes.of(note.target()).stream()
                 .filter(other -> other.result().isPresent() && !other.transfer().equals(note.transfer()))
                 .forEach(notes::remove);
     }
 
     /** How it has ended for this very transfer, or has worked for what was here and has not changed. */
-    private Optional<HookRun> known(HookNote note) {
+    private Optional<HookRun> known(HookRecord note) {
         if (note.result().isPresent() || !note.wasThere() || note.inode() == 0) {
             return note.result();
         }
@@ -308,7 +308,7 @@ public final class Hooks implements AutoCloseable {
                 .findFirst();
     }
 
-    private static Map<String, String> environment(HookNote note, String run) throws IOException {
+    private static Map<String, String> environment(HookRecord note, String run) throws IOException {
         return Map.of(
                 "BANYAN_NAME",
                 String.valueOf(note.path().getFileName()),
@@ -332,7 +332,7 @@ public final class Hooks implements AutoCloseable {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    private void ended(HookNote note, Optional<HookRun> how) {
+    private void ended(HookRecord note, Optional<HookRun> how) {
         Turn turn = turns.get(note.target());
         if (abandoned || turn == null) {
             return;
@@ -361,13 +361,13 @@ public final class Hooks implements AutoCloseable {
         }
     }
 
-    private void recordSuccess(HookNote note, HookRun how) {
+    private void recordSuccess(HookRecord note, HookRun how) {
         if (how.worked() && !note.version().isEmpty()) {
             succeeded.accept(note.path(), note.version());
         }
     }
 
-    private static void log(HookNote note, HookRun how) {
+    private static void log(HookRecord note, HookRun how) {
         if (how.worked()) {
             LOG.info("the hook for {} has worked", note.target());
         } else {

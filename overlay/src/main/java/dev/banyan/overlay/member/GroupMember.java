@@ -22,7 +22,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupCommand;
@@ -469,7 +469,7 @@ public final class GroupMember implements Group {
     }
 
     private static GroupCommand upLimit(long bitsPerSecond) {
-        TransferDirectory.Call limited = (directory, now) -> directory.upLimited(now, bitsPerSecond);
+        TransferCoordinator.Call limited = (directory, now) -> directory.upLimited(now, bitsPerSecond);
         return new GroupCommand.ChangeTransfers(limited);
     }
 

@@ -11,7 +11,7 @@ import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
@@ -155,7 +155,7 @@ public final class OverlayNode implements Overlay {
                 settings.bulk(),
                 settings.transfer(),
                 sourceLimit,
-                new LeftOvers(settings.bulk().resumeKeep(), InstantSource.system()),
+                new PartialCopyCleaner(settings.bulk().resumeKeep(), InstantSource.system()),
                 directories,
                 new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
                 ConcurrentHashMap.newKeySet(),

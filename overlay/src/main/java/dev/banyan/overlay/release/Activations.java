@@ -75,7 +75,7 @@ record Activations(
     }
 
     /** Stores a copy that has just arrived and makes it current; a supply is only stored. */
-    StoredVersion release(Path holder, About about) throws IOException {
+    StoredVersion release(Path holder, VersionMetadata about) throws IOException {
         versions.identify(about.version());
         synchronized (versions.lock()) {
             versions.requireName();
@@ -100,7 +100,7 @@ record Activations(
             reportRepeat();
             return;
         }
-        About about = About.of(
+        VersionMetadata about = VersionMetadata.of(
                 header,
                 ContentId.of(stored, opener),
                 stored.about().entries(),
@@ -118,7 +118,7 @@ record Activations(
         }
     }
 
-    private static About recorded(About about, History next) {
+    private static VersionMetadata recorded(VersionMetadata about, History next) {
         return about.with(about.content(), next.current().flatMap(Version::replaced));
     }
 

@@ -22,7 +22,7 @@ final class ContentId {
 
     /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the table */
     static String of(StoredVersion version, FileOpener opener) throws IOException {
-        TreeContent content = version.open(opener);
+        DirectoryContent content = version.open(opener);
         try {
             ContentId id = new ContentId();
             id.add(content::read, 0, content.sizeBytes());
@@ -45,7 +45,7 @@ final class ContentId {
     }
 
     /** Appends a range, whose end is exclusive. */
-    void add(TableReader.Bytes source, long from, long to) throws IOException {
+    void add(ManifestReader.Bytes source, long from, long to) throws IOException {
         ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer((int) Math.min(BUFFER_BYTES, to - from));
         try {
             for (long at = from; at < to; at += BUFFER_BYTES) {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.transfer.Texts;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ final class Examples {
     void add(String example) {
         count++;
         if (first.size() < KEPT_MAX) {
-            first.add(Texts.reason(example));
+            first.add(UntrustedText.reason(example));
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member reports about one of its versions. The fields are those of {@link About}; answers of older nodes end with {@code sinceMillis}.
+ * What a member reports about one of its versions. The fields are those of {@link VersionMetadata}; answers of older nodes end with {@code sinceMillis}.
  *
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
  * @param content null if the member runs an older Banyan; the same for {@code beforeContent}
@@ -48,7 +48,7 @@ public record HeldVersion(
             Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);
             int current = versions.current().map(StoredVersion::number).orElse(History.NONE);
             for (StoredVersion version : versions.all()) {
-                About about = version.about();
+                VersionMetadata about = version.about();
                 held.add(new HeldVersion(
                         name,
                         about.version(),

@@ -26,16 +26,16 @@ final class IdentifiedCopy implements DirectoryCopy {
     private int nextChunk;
     private String content = "";
 
-    /** As {@link ArrivingTree.Landing}, with the content ID. */
+    /** As {@link IncomingDirectory.Landing}, with the content ID. */
     @FunctionalInterface
     interface Landing {
-        ChunkFile land(Path holder, TreeIndex index, boolean withOwners, String content) throws IOException;
+        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
     }
 
     /** Creates the copy that stores the chunks. */
     @FunctionalInterface
     interface Factory {
-        DirectoryCopy create(ArrivingTree.Landing landing) throws IOException;
+        DirectoryCopy create(IncomingDirectory.Landing landing) throws IOException;
     }
 
     IdentifiedCopy(TransferHeader header, Factory factory, Landing landing) throws IOException {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What a person leaves out of a directory: with options, and with files named {@value #FILE}, which are to this what {@code .gitignore} is to git. Options count most,
  * then the file that is nearest. Of one place the last line that matches counts.
  */
-final class IgnoreRules implements TreeScan.Selection {
+final class IgnoreRules implements DirectoryScan.Selection {
     static final String FILE = ".banyanignore";
     private static final Charset WINDOWS = Charset.forName("windows-1252");
 
@@ -64,7 +64,7 @@ final class IgnoreRules implements TreeScan.Selection {
     }
 
     @Override
-    public TreeScan.Selection in(Path entered, String path) throws IOException {
+    public DirectoryScan.Selection in(Path entered, String path) throws IOException {
         Path file = entered.resolve(FILE);
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return this;

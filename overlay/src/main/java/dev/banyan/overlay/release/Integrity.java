@@ -47,13 +47,13 @@ final class Integrity {
 
     private Optional<String> check(FileChannel table) throws IOException {
         id.add(table, table.size());
-        TableReader entries = TreeIndex.of(
+        ManifestReader entries = ManifestIndex.of(
                         (position, length, into) -> Positional.read(table, position, length, into),
                         table.size(),
                         version.about().contentBytes())
                 .read();
         while (entries.hasNext()) {
-            TreeEntry entry = entries.next();
+            ManifestEntry entry = entries.next();
             try {
                 if (!isIntact(entry)) {
                     return Optional.of(entry.text() + " was changed");
@@ -73,25 +73,25 @@ final class Integrity {
                 : suspect.or(() -> Optional.of("the contents differ from the version ID"));
     }
 
-    private boolean isIntact(TreeEntry entry) throws IOException {
+    private boolean isIntact(ManifestEntry entry) throws IOException {
         Path path = pathOf(entry.path());
-        FileFacts facts = FileFacts.of(path);
+        FileStatus facts = FileStatus.of(path);
         return switch (entry.kind()) {
-            case DIRECTORY -> facts.type() == FileFacts.Type.DIRECTORY;
+            case DIRECTORY -> facts.type() == FileStatus.Type.DIRECTORY;
             case SYMBOLIC_LINK ->
-                facts.type() == FileFacts.Type.LINK
+                facts.type() == FileStatus.Type.LINK
                         && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
-            case HARD_LINK -> facts.type() == FileFacts.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
-            case FILE -> facts.type() == FileFacts.Type.FILE && addFile(entry, path, facts);
+            case HARD_LINK -> facts.type() == FileStatus.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
+            case FILE -> facts.type() == FileStatus.Type.FILE && addFile(entry, path, facts);
         };
     }
 
-    private boolean addFile(TreeEntry entry, Path path, FileFacts facts) throws IOException {
+    private boolean addFile(ManifestEntry entry, Path path, FileStatus facts) throws IOException {
         boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~facts.mode() & OWNER_EXECUTES) != 0;
         if (facts.sizeBytes() != entry.sizeBytes() || lostExecute) {
             return false;
         }
-        if (touched.isEmpty() && !TreeContent.isTimeOf(entry.modified(), facts.modified())) {
+        if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), facts.modified())) {
             touched = Optional.of(entry.text());
         }
         if (hashes && entry.sizeBytes() > 0) {

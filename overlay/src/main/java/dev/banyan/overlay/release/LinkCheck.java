@@ -45,7 +45,7 @@ final class LinkCheck {
         return directory;
     }
 
-    void check(TreeEntry link) throws IOException {
+    void check(ManifestEntry link) throws IOException {
         String shown = link.text() + " -> " + RawNames.text(link.target());
         if (!link.target().startsWith("/")) {
             follow(link).ifPresent(kind -> kind.add(shown));
@@ -58,7 +58,7 @@ final class LinkCheck {
     }
 
     /** Resolves name by name, as the kernel does: behind another link, ".." is not the directory that the text suggests. */
-    private Optional<Examples> follow(TreeEntry link) throws IOException {
+    private Optional<Examples> follow(ManifestEntry link) throws IOException {
         String at = link.parent();
         Deque<String> rest = new ArrayDeque<>(List.of(link.target().split("/")));
         int hops = 0;
@@ -68,7 +68,7 @@ final class LinkCheck {
                 if (at.isEmpty()) {
                     return Optional.of(leaving);
                 }
-                at = TreeEntry.parentOf(at);
+                at = ManifestEntry.parentOf(at);
             } else if (!name.isEmpty() && !name.equals(".")) {
                 String next = at.isEmpty() ? name : at + "/" + name;
                 if (excluded.contains(next)) {

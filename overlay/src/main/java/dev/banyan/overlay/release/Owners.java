@@ -36,11 +36,11 @@ final class Owners {
                 && Integer.valueOf(0).equals(Files.getAttribute(own, "unix:uid", LinkOption.NOFOLLOW_LINKS));
     }
 
-    int modeOf(TreeEntry entry) {
+    int modeOf(ManifestEntry entry) {
         return areGiven ? entry.mode() : entry.mode() & ~SPECIAL_BITS;
     }
 
-    void give(Path file, TreeEntry entry) throws IOException {
+    void give(Path file, ManifestEntry entry) throws IOException {
         PosixFileAttributeView posix = areGiven && !entry.owner().isEmpty()
                 ? Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 : null;
@@ -70,7 +70,7 @@ final class Owners {
         posix.setGroup(group);
     }
 
-    private static StoreException unknown(String what, String name, TreeEntry entry, IOException cause) {
+    private static StoreException unknown(String what, String name, ManifestEntry entry, IOException cause) {
         return new StoreException(
                 Kind.IO,
                 "this member has no " + what + " '" + name + "', whose " + entry.text() + " is; create the " + what

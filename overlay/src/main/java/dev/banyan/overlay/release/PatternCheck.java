@@ -107,7 +107,7 @@ final class PatternCheck {
     }
 
     private static boolean isBelow(String path, Set<String> excluded) {
-        for (String parent = TreeEntry.parentOf(path); !parent.isEmpty(); parent = TreeEntry.parentOf(parent)) {
+        for (String parent = ManifestEntry.parentOf(path); !parent.isEmpty(); parent = ManifestEntry.parentOf(parent)) {
             if (excluded.contains(parent)) {
                 return true;
             }

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.Admission;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -35,8 +35,8 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Decides whether the file may take its name. */
-    public Admission admission() {
-        return Objects.requireNonNullElse(delivery, Admission.ALWAYS);
+    public CommitGuard admission() {
+        return Objects.requireNonNullElse(delivery, CommitGuard.ALWAYS);
     }
 
     /** The transfer is no longer on offer here. */

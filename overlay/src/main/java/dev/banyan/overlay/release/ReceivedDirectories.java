@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.Directories;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
-public final class ReceivedDirectories implements Directories {
+public final class ReceivedDirectories implements DirectoryStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
     /** Of a name that is too long, in characters. */
     private static final int SHOWN_NAME = 40;
@@ -181,7 +181,7 @@ public final class ReceivedDirectories implements Directories {
         Path file = Files.createTempFile(version.directory(), "check", "");
         try (FileChannel table = FileChannel.open(
                 file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            return TreeScan.of(version.files(), TreeScan.Selection.ALL, release.withOwners(), table)
+            return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), table)
                     .version()
                     .equals(release.version());
         }
@@ -196,15 +196,17 @@ public final class ReceivedDirectories implements Directories {
         }
         return new IdentifiedCopy(
                 header,
-                landing -> new ArrivingTree(header, tree, stream, there, ownersAllowed, landing, opener),
-                (holder, index, withOwners, content) ->
-                        land(activations, holder, index, About.of(header, content, index.entries(), withOwners)));
+                landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
+                (holder, index, withOwners, content) -> land(
+                        activations, holder, index, VersionMetadata.of(header, content, index.entries(), withOwners)));
     }
 
-    private ChunkFile land(Activations activations, Path holder, TreeIndex index, About about) throws IOException {
+    private ChunkFile land(Activations activations, Path holder, ManifestIndex index, VersionMetadata about)
+            throws IOException {
         StoredVersion version = activations.release(holder, about);
         pruning.schedule(activations.versions());
-        return TreeContent.arrived(version.files(), version.openTable(opener), index, about.contentBytes(), opener);
+        return DirectoryContent.arrived(
+                version.files(), version.openTable(opener), index, about.contentBytes(), opener);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
@@ -235,8 +237,8 @@ public final class ReceivedDirectories implements Directories {
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        About about = found.get().about();
-        TreeContent content = found.get().open(opener);
+        VersionMetadata about = found.get().about();
+        DirectoryContent content = found.get().open(opener);
         Release release =
                 Release.supply(about.version(), content.tableBytes(), about.keepVersions(), about.withOwners());
         return Optional.of(new SentDirectory(content, release, List.of()));

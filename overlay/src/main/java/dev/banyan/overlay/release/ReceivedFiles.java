@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.Admission;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.HookRun;
@@ -31,7 +31,7 @@ public final class ReceivedFiles {
 
     private static final int NAME_LOCKS = 64;
 
-    private final Optional<Receipts> receipts;
+    private final Optional<OutcomeStore> receipts;
     private final Executor disk;
     /** Held during disk work for a name; taken before the lock of this object. */
     private final List<Object> nameLocks =
@@ -53,10 +53,10 @@ public final class ReceivedFiles {
     }
 
     ReceivedFiles(Optional<Path> directory, Executor disk, int receiptsMax) {
-        this.receipts = directory.map(Receipts::new);
+        this.receipts = directory.map(OutcomeStore::new);
         this.disk = disk;
         this.order = new FileOrder(receiptsMax);
-        for (Receipt receipt : receipts.map(Receipts::load).orElse(List.of())) {
+        for (StoredOutcome receipt : receipts.map(OutcomeStore::load).orElse(List.of())) {
             order.record(receipt.key(), receipt.outcome());
             Optional.ofNullable(receipt.hook()).ifPresent(run -> hooks.put(receipt.key(), run));
             lastNumber = receipt.number();
@@ -101,10 +101,10 @@ public final class ReceivedFiles {
         }
     }
 
-    private synchronized Optional<Receipt> receipt(Key key) {
+    private synchronized Optional<StoredOutcome> receipt(Key key) {
         return order.outcome(key)
-                .map(outcome -> new Receipt(
-                        Receipt.FORMAT,
+                .map(outcome -> new StoredOutcome(
+                        StoredOutcome.FORMAT,
                         ++lastNumber,
                         key.transfer(),
                         key.target(),
@@ -129,7 +129,7 @@ public final class ReceivedFiles {
     }
 
     /** One transfer of a file to this member. A repeat is admitted only to compare an unmodified file and serve it to other members. */
-    public final class Delivery implements Admission {
+    public final class Delivery implements CommitGuard {
         private final Key key;
         private final AtomicBoolean over = new AtomicBoolean();
         private volatile boolean repeat;

@@ -16,9 +16,9 @@ import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.core.RollbackRefusedException;
-import dev.banyan.overlay.release.core.Survey;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.core.VersionSurvey;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.transfers.OutgoingTransfer;
@@ -134,12 +134,12 @@ public final class Releases {
 
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
         return questions.ask(directory.orElse(""), WITHIN).thenApply(answers -> {
-            SortedMap<String, Survey> surveys = new TreeMap<>();
+            SortedMap<String, VersionSurvey> surveys = new TreeMap<>();
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
             answers.byMember().forEach((member, held) -> {
                 List<ReleaseVersion> versions = new ArrayList<>();
                 for (HeldVersion one : held) {
-                    Survey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
+                    VersionSurvey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
                     versions.add(
                             told(one, survey.of(member), named(held, one.name()).indexOf(one)));
                 }
@@ -153,7 +153,7 @@ public final class Releases {
         return held.stream().filter(version -> version.name().equals(name)).toList();
     }
 
-    private static Survey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
+    private static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
         SortedMap<String, History> histories = new TreeMap<>();
         List<String> older = new ArrayList<>();
         answers.byMember().forEach((member, held) -> {
@@ -162,7 +162,7 @@ public final class Releases {
                 older.add(member);
             }
         });
-        return new Survey(histories, older);
+        return new VersionSurvey(histories, older);
     }
 
     /** @param index of the version in the history */

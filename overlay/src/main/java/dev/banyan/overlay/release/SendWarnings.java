@@ -19,21 +19,21 @@ final class SendWarnings {
      * @param given its path as the user wrote it
      * @param table what the scan wrote
      */
-    static List<String> of(Path root, Path given, FileChannel table, TreeScan.Found found, IgnoreRules rules)
+    static List<String> of(Path root, Path given, FileChannel table, DirectoryScan.Found found, IgnoreRules rules)
             throws IOException {
         Path absolute = given.toAbsolutePath().normalize();
         LinkCheck links = new LinkCheck(root, absolute, found.excluded());
         Examples misnamed = new Examples();
         boolean hasFiles = false;
-        TableReader entries = entries(table);
+        ManifestReader entries = entries(table);
         while (entries.hasNext()) {
-            TreeEntry entry = entries.next();
+            ManifestEntry entry = entries.next();
             String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
-            hasFiles |= entry.kind() != TreeEntry.Kind.DIRECTORY && !isPlaceholder(name);
+            hasFiles |= entry.kind() != ManifestEntry.Kind.DIRECTORY && !isPlaceholder(name);
             if (isMisnamedIgnoreFile(name)) {
                 misnamed.add(entry.text());
             }
-            if (entry.kind() == TreeEntry.Kind.SYMBOLIC_LINK) {
+            if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK) {
                 links.check(entry);
             }
         }
@@ -54,9 +54,9 @@ final class SendWarnings {
         }
         warnings.addAll(links.warnings());
         warnings.addAll(AttributeCheck.of(root, sink -> {
-            for (TableReader all = entries(table); all.hasNext(); ) {
-                TreeEntry entry = all.next();
-                if (entry.kind() != TreeEntry.Kind.SYMBOLIC_LINK) {
+            for (ManifestReader all = entries(table); all.hasNext(); ) {
+                ManifestEntry entry = all.next();
+                if (entry.kind() != ManifestEntry.Kind.SYMBOLIC_LINK) {
                     sink.accept(entry.path().isEmpty() ? "." : entry.path());
                 }
             }
@@ -81,8 +81,8 @@ final class SendWarnings {
         };
     }
 
-    private static TableReader entries(FileChannel table) throws IOException {
-        return new TableReader(
+    private static ManifestReader entries(FileChannel table) throws IOException {
+        return new ManifestReader(
                 (position, length, into) -> Positional.read(table, position, length, into), 0, table.size(), 0);
     }
 }

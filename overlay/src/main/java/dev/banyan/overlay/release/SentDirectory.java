@@ -37,9 +37,10 @@ public record SentDirectory(SourceContent content, Release release, List<String>
         try {
             Path root = directory.toRealPath();
             IgnoreRules rules = IgnoreRules.of(exclude, include);
-            TreeScan.Found found = TreeScan.of(root, rules, withOwners, table);
+            DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, table);
             List<String> notes = SendWarnings.of(root, directory, table, found, rules);
-            TreeContent content = TreeContent.of(root, table, found.contentBytes(), FileOpener.SYSTEM, () -> {});
+            DirectoryContent content =
+                    DirectoryContent.of(root, table, found.contentBytes(), FileOpener.SYSTEM, () -> {});
             Release release =
                     new Release(Release.FORMAT, found.version(), content.tableBytes(), keepVersions, withOwners);
             return new SentDirectory(content, release, notes);

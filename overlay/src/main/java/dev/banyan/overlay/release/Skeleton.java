@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Makes the empty directories of a tree, for this node's user alone. */
-record Skeleton(Path holder, TreeIndex index) {
+record Skeleton(Path holder, ManifestIndex index) {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     void make() throws IOException {
@@ -21,10 +21,10 @@ record Skeleton(Path holder, TreeIndex index) {
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)}
                 : new FileAttribute<?>[0];
         make(holder, isPosix, attributes);
-        TableReader entries = index.read();
+        ManifestReader entries = index.read();
         while (entries.hasNext()) {
-            TreeEntry entry = entries.next();
-            if (entry.kind() == TreeEntry.Kind.DIRECTORY) {
+            ManifestEntry entry = entries.next();
+            if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
                 make(entry.path().isEmpty() ? root : root.resolve(RawNames.toPath(entry.path())), isPosix, attributes);
             }
         }

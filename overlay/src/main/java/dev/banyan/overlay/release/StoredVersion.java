@@ -15,7 +15,7 @@ import java.util.Set;
  * @param directory holds its files, table and metadata
  * @param lastUse when it arrived or stopped being current
  */
-record StoredVersion(int number, Path directory, About about, Instant lastUse) {
+record StoredVersion(int number, Path directory, VersionMetadata about, Instant lastUse) {
     Path files() {
         return Versions.treeIn(directory);
     }
@@ -29,11 +29,11 @@ record StoredVersion(int number, Path directory, About about, Instant lastUse) {
     }
 
     /** The stream in which it arrived; the caller closes it. */
-    TreeContent open(FileOpener opener, TreeContent.Keeping keeping) throws IOException {
-        return TreeContent.of(files(), openTable(opener), about.contentBytes(), opener, keeping);
+    DirectoryContent open(FileOpener opener, DirectoryContent.Keeping keeping) throws IOException {
+        return DirectoryContent.of(files(), openTable(opener), about.contentBytes(), opener, keeping);
     }
 
-    TreeContent open(FileOpener opener) throws IOException {
+    DirectoryContent open(FileOpener opener) throws IOException {
         return open(opener, () -> {});
     }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * NAME.versions/banyan-state      {@link State}; also marks the directory as Banyan's
  * NAME.versions/2/files           the directory as it was sent
  * NAME.versions/2/table           its names, modes, times and links
- * NAME.versions/2/about           {@link About}
+ * NAME.versions/2/about           {@link VersionMetadata}
  * .NAME.versions/1/...            written by an older node; never moved, because programs may be running there
  * </pre>
  */

@@ -2,10 +2,10 @@ package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.DirectorySync;
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.overlay.bulk.disk.Trees;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
@@ -85,7 +85,7 @@ final class Versions {
             try {
                 Path about = path.resolve(ABOUT);
                 Instant lastUse = Files.getLastModifiedTime(about).toInstant();
-                versions.add(new StoredVersion(numberOf(path), path, About.read(about), lastUse));
+                versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(about), lastUse));
             } catch (IOException e) {
                 LOG.warn("{} is not a usable version of {}: {}", path, target, e.toString());
             }
@@ -183,7 +183,7 @@ final class Versions {
      *
      * @param holder of its files and table, in the same file system
      */
-    StoredVersion add(Path holder, About about) throws IOException {
+    StoredVersion add(Path holder, VersionMetadata about) throws IOException {
         JsonFile.write(holder.resolve(ABOUT), about);
         VersionLayout.openToAll(holder);
         DirectorySync.sync(holder, opener);
@@ -200,7 +200,7 @@ final class Versions {
         }
     }
 
-    void rewrite(StoredVersion version, About about) throws IOException {
+    void rewrite(StoredVersion version, VersionMetadata about) throws IOException {
         JsonFile.write(version.directory().resolve(ABOUT), about);
     }
 
@@ -276,7 +276,7 @@ final class Versions {
     private void deleteRemoved() throws IOException {
         for (Path path : layout.entries(REMOVED_NUMBER)) {
             try {
-                Trees.delete(path);
+                RecursiveDelete.delete(path);
             } catch (IOException e) {
                 // The application may have created files as another user; that must not stop all pruning.
                 LOG.warn("cannot delete {}: {}; delete it by hand", path, e.toString());

@@ -13,9 +13,9 @@ import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.Release;
-import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupCommand;
@@ -105,7 +105,7 @@ public final class FileSender {
     /** Sends a file or a directory that the recipients store as {@code fileName}. */
     public Transfer send(Path file, String fileName, SendOptions options) {
         requireMember(file.toString());
-        Takers takers = takers(file.toString(), options);
+        RecipientSet takers = takers(file.toString(), options);
         try {
             TransferHeader.requireFileName(fileName);
         } catch (IllegalArgumentException e) {
@@ -123,7 +123,7 @@ public final class FileSender {
         }
     }
 
-    private Transfer sendDirectory(Path directory, String name, Takers takers, SendOptions options)
+    private Transfer sendDirectory(Path directory, String name, RecipientSet takers, SendOptions options)
             throws StoreException {
         // Before the scan, so that a large release does not overtake one that begins while it is read.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, takers.names());
@@ -144,10 +144,11 @@ public final class FileSender {
     public OutgoingTransfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options) {
         requireMember(name);
         NodeId self = host.self();
-        Takers takers = selection.equals(List.of(self.name())) ? new Takers(selection) : takers(name, options);
+        RecipientSet takers =
+                selection.equals(List.of(self.name())) ? new RecipientSet(selection) : takers(name, options);
         Release release = Release.rollback(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        TransferHeader header = header(name, nothing, FileTraits.UNKNOWN, Optional.of(release), takers, false);
+        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, Optional.of(release), takers, false);
         OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), group);
         transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
@@ -157,7 +158,11 @@ public final class FileSender {
     public Transfer supply(String fileName, SentDirectory version, String member) {
         requireMember(fileName, version.content());
         return beginDirectory(
-                fileName, version.content(), version.release(), new Takers(List.of(member)), SendOptions.defaults());
+                fileName,
+                version.content(),
+                version.release(),
+                new RecipientSet(List.of(member)),
+                SendOptions.defaults());
     }
 
     /**
@@ -182,7 +187,7 @@ public final class FileSender {
         } catch (IllegalArgumentException e) {
             throw new OverlayException("cannot send a stream: " + e.getMessage(), e);
         }
-        Takers takers = takers(fileName, options);
+        RecipientSet takers = takers(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
         long stamp = stamps.nextForFile();
         TransferTracer.Caller caller = traces.caller();
@@ -202,7 +207,7 @@ public final class FileSender {
                     public OutgoingTransfer begin(SourceFile whole) {
                         requireMember(fileName, whole);
                         OutgoingTransfer transfer = caller.call(
-                                () -> beginFile(fileName, whole, FileTraits.UNKNOWN, stamp, takers, options));
+                                () -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, takers, options));
                         begun.accept(transfer);
                         return transfer;
                     }
@@ -217,14 +222,14 @@ public final class FileSender {
         requireMember(fileName);
     }
 
-    private OutgoingTransfer transfer(String fileName, StreamedFile stream, Takers takers, long stamp) {
+    private OutgoingTransfer transfer(String fileName, StreamedFile stream, RecipientSet takers, long stamp) {
         long most = spool.bytesMax();
         TransferHeader header = new TransferHeader(
                 newId(),
                 host.self(),
                 fileName,
                 most,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 spool.chunkBytes(),
                 stripes(most, takers),
                 Optional.of(takers),
@@ -242,15 +247,20 @@ public final class FileSender {
     }
 
     private OutgoingTransfer beginFile(
-            String fileName, SourceContent source, FileTraits traits, long stamp, Takers takers, SendOptions options) {
+            String fileName,
+            SourceContent source,
+            FileMetadata traits,
+            long stamp,
+            RecipientSet takers,
+            SendOptions options) {
         TransferHeader header = header(fileName, source, traits, Optional.empty(), takers, options.rehearsal());
         return begin(header.sentAt(stamp), source, options);
     }
 
     private OutgoingTransfer beginDirectory(
-            String fileName, SourceContent source, Release release, Takers takers, SendOptions options) {
+            String fileName, SourceContent source, Release release, RecipientSet takers, SendOptions options) {
         return begin(
-                header(fileName, source, FileTraits.UNKNOWN, Optional.of(release), takers, options.rehearsal()),
+                header(fileName, source, FileMetadata.UNKNOWN, Optional.of(release), takers, options.rehearsal()),
                 source,
                 options);
     }
@@ -300,9 +310,9 @@ public final class FileSender {
      *
      * @throws OverlayException if nobody else is named, or more than go into an announcement
      */
-    public Takers takers(String fileName, SendOptions options) {
+    public RecipientSet takers(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
-            return Takers.ALL;
+            return RecipientSet.ALL;
         }
         List<String> others = labels.named(options.receivers()).stream()
                 .filter(receiver -> !receiver.equals(host.self().name()))
@@ -326,7 +336,7 @@ public final class FileSender {
                     + " members by name: the names have " + bytes + " bytes, and at most " + most
                     + " go into an announcement; send it to all, or in several turns");
         }
-        return new Takers(others);
+        return new RecipientSet(others);
     }
 
     private TransferId newId() {
@@ -335,7 +345,7 @@ public final class FileSender {
                 self.name(), self.incarnation(), host.transferNumbers().incrementAndGet());
     }
 
-    private int stripes(long fileBytes, Takers takers) {
+    private int stripes(long fileBytes, RecipientSet takers) {
         return takers.areAll()
                 ? host.settings().stripesFor(fileBytes, receivers.getAsInt())
                 : host.settings().stripesForSome(fileBytes, takers.names().size());
@@ -359,9 +369,9 @@ public final class FileSender {
     private TransferHeader header(
             String fileName,
             SourceContent source,
-            FileTraits traits,
+            FileMetadata traits,
             Optional<Release> release,
-            Takers takers,
+            RecipientSet takers,
             boolean rehearsal) {
         TransferId id = newId();
         try {

@@ -4,13 +4,13 @@ import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.TransferSnapshot;
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
-import dev.banyan.overlay.bulk.disk.Admission;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
@@ -148,7 +148,7 @@ public final class GroupTransfers {
         return view.traces().traced(message);
     }
 
-    public void tell(TransferDirectory.Call call) {
+    public void tell(TransferCoordinator.Call call) {
         group.tell((core, now) -> core.transfer(now, call));
     }
 
@@ -185,7 +185,7 @@ public final class GroupTransfers {
         Run run = running.get(id);
         Optional<InetSocketAddress> address = parsed(peer, dataAddress);
         if (run == null || address.isEmpty()) {
-            tell((directory, now) -> directory.bulkLinkClosed(now, id, peer, TransferDirectory.Closing.ORDERLY));
+            tell((directory, now) -> directory.bulkLinkClosed(now, id, peer, TransferCoordinator.Closing.ORDERLY));
             return;
         }
         host.links()
@@ -207,7 +207,7 @@ public final class GroupTransfers {
         }
     }
 
-    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().closeLinks(effect.peer(), "no longer needed");
@@ -216,7 +216,7 @@ public final class GroupTransfers {
 
     // ---- what the core decides
 
-    public void start(DirectoryEffect.Start effect, TransferCore core) {
+    public void start(CoordinatorEffect.Start effect, TransferCore core) {
         TransferHeader header = effect.header();
         if (effect.learntFrom().isEmpty()) {
             view.traces().sends(header);
@@ -296,7 +296,7 @@ public final class GroupTransfers {
                 : receiveDirectory;
     }
 
-    public void refused(DirectoryEffect.Refused effect) {
+    public void refused(CoordinatorEffect.Refused effect) {
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
             fetches.refused(effect.id(), effect.reason());
@@ -308,14 +308,14 @@ public final class GroupTransfers {
         }
     }
 
-    public void planned(DirectoryEffect.Planned effect) {
+    public void planned(CoordinatorEffect.Planned effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().planned(effect.parents());
         }
     }
 
-    public void limited(DirectoryEffect.Limited effect) {
+    public void limited(CoordinatorEffect.Limited effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
@@ -323,7 +323,7 @@ public final class GroupTransfers {
         }
     }
 
-    public void end(DirectoryEffect.End effect, Optional<TransferOutcome> outcome) {
+    public void end(CoordinatorEffect.End effect, Optional<TransferOutcome> outcome) {
         // The last results may have come with what ends it.
         resultsChanged(effect.id(), outcome);
         // Before the sender hears of it: it may look at once how the transfer stands.
@@ -419,7 +419,7 @@ public final class GroupTransfers {
             return growth == null ? ContentSink.NONE : growth;
         }
 
-        private void pass(TransferDirectory.Call call) {
+        private void pass(TransferCoordinator.Call call) {
             group.later(() -> tell(call));
         }
 
@@ -429,7 +429,7 @@ public final class GroupTransfers {
         }
 
         @Override
-        public Admission admission() {
+        public CommitGuard admission() {
             return arrival.admission();
         }
 
@@ -489,11 +489,11 @@ public final class GroupTransfers {
             pass((directory, now) -> directory.bulkLinkClosed(now, id, peer, closing(end)));
         }
 
-        private static TransferDirectory.Closing closing(LinkEnd end) {
+        private static TransferCoordinator.Closing closing(LinkEnd end) {
             if (end.peerAtFault()) {
-                return TransferDirectory.Closing.PEER_AT_FAULT;
+                return TransferCoordinator.Closing.PEER_AT_FAULT;
             }
-            return end.peerLost() ? TransferDirectory.Closing.LOST : TransferDirectory.Closing.ORDERLY;
+            return end.peerLost() ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
         }
 
         @Override

@@ -2,18 +2,18 @@ package dev.banyan.overlay.transfers;
 
 import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.ContentSink;
-import dev.banyan.overlay.bulk.GrowingCopy;
+import dev.banyan.overlay.bulk.DownloadWriter;
 import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.disk.Admission;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.CommitGuard;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
@@ -64,7 +64,7 @@ public record TransferFactory(
         BulkSettings settings,
         TransferSettings coreSettings,
         Pacer sourceLimit,
-        LeftOvers leftOvers,
+        PartialCopyCleaner leftOvers,
         ReceivedDirectories directories,
         ReceivedFiles files,
         Set<Running> running,
@@ -110,7 +110,7 @@ public record TransferFactory(
         }
 
         @Override
-        public Admission admission() {
+        public CommitGuard admission() {
             return owner.admission();
         }
 
@@ -222,7 +222,7 @@ public record TransferFactory(
 
     /** @param fetch as in {@link TransferRunner#fetch} */
     public TransferRunner fetch(
-            TransferCore core, Path directory, Consumer<GrowingCopy> fetch, TransferListener listener) {
+            TransferCore core, Path directory, Consumer<DownloadWriter> fetch, TransferListener listener) {
         return register(listener, wiring -> TransferRunner.fetch(wiring, core, directory, left(core.header()), fetch));
     }
 
@@ -239,7 +239,7 @@ public record TransferFactory(
     }
 
     private TransferRunner register(
-            TransferListener listener, Directories store, Function<TransferRunner.Wiring, TransferRunner> maker) {
+            TransferListener listener, DirectoryStore store, Function<TransferRunner.Wiring, TransferRunner> maker) {
         Running entry = new Running(listener);
         running.add(entry);
         entry.end.thenRun(() -> running.remove(entry));
@@ -279,7 +279,7 @@ public record TransferFactory(
         }
     }
 
-    private TransferRunner.Wiring wiring(TransferListener listener, Directories store) {
+    private TransferRunner.Wiring wiring(TransferListener listener, DirectoryStore store) {
         EventLoop loop = service.nextLoop();
         return new TransferRunner.Wiring(
                 loop,

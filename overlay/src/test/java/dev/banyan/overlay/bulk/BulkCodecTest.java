@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -28,7 +28,7 @@ class BulkCodecTest {
             new NodeId("s", 1, "127.0.0.1:1"),
             "file",
             (CHUNKS - 1) * 16_384L + 5,
-            FileTraits.UNKNOWN,
+            FileMetadata.UNKNOWN,
             16_384,
             1);
     private final BulkCodec codec = new BulkCodec(HEADER);
@@ -54,7 +54,7 @@ class BulkCodecTest {
                 new BulkFrame.PureRelay())) {
             ByteBuf payload = BulkCodec.encode(frame, WireVersions.OWN.newest(), UnpooledByteBufAllocator.DEFAULT);
             assertThat(codec.decode(new Frame(BulkCodec.typeOf(frame), payload)))
-                    .isEqualTo(new Incoming.Control(frame));
+                    .isEqualTo(new DecodedFrame.Control(frame));
             assertThat(payload.readerIndex()).isZero();
             assertThat(BulkFrameSizes.control(frame)).isEqualTo(payload.readableBytes());
             assertThat(payload.release()).isTrue();
@@ -63,10 +63,10 @@ class BulkCodecTest {
 
     @Test
     void chunksAndPagesMustHaveTheLengthTheHeaderSays() {
-        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384))).isEqualTo(new Incoming.Chunk(0, 16_384));
+        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384))).isEqualTo(new DecodedFrame.Chunk(0, 16_384));
         assertThat(decode(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(5)))
-                .isEqualTo(new Incoming.Chunk(CHUNKS - 1, 5));
-        assertThat(decode(BulkCodec.PAGE, page(4, 45 * 32 + 44 * 8))).isEqualTo(new Incoming.Page(4, 45 * 32));
+                .isEqualTo(new DecodedFrame.Chunk(CHUNKS - 1, 5));
+        assertThat(decode(BulkCodec.PAGE, page(4, 45 * 32 + 44 * 8))).isEqualTo(new DecodedFrame.Page(4, 45 * 32));
         assertMalformed(BulkCodec.CHUNK, number(0).writeZero(16_383), "chunk 0 with 16383 instead of 16384 bytes");
         assertMalformed(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(6), "6 instead of 5");
         assertMalformed(BulkCodec.CHUNK, number(CHUNKS), "chunk names number 300 of 300");
@@ -139,8 +139,9 @@ class BulkCodecTest {
     @Test
     void fieldsOfALaterVersionAreSkipped() {
         assertThat(decode(BulkCodec.GRANT, Unpooled.buffer().writeLong(7).writeInt(1)))
-                .isEqualTo(new Incoming.Control(new BulkFrame.Grant(7)));
-        assertThat(decode(BulkCodec.PURE_RELAY, number(0))).isEqualTo(new Incoming.Control(new BulkFrame.PureRelay()));
+                .isEqualTo(new DecodedFrame.Control(new BulkFrame.Grant(7)));
+        assertThat(decode(BulkCodec.PURE_RELAY, number(0)))
+                .isEqualTo(new DecodedFrame.Control(new BulkFrame.PureRelay()));
     }
 
     @Test
@@ -161,8 +162,8 @@ class BulkCodecTest {
             }
             ByteBuf payload = Unpooled.wrappedBuffer(bytes);
             int type = 30 + random.nextInt(20);
-            Incoming incoming = codec.decode(new Frame(type, payload));
-            readable += incoming instanceof Incoming.Malformed ? 0 : 1;
+            DecodedFrame incoming = codec.decode(new Frame(type, payload));
+            readable += incoming instanceof DecodedFrame.Malformed ? 0 : 1;
             assertThat(payload.refCnt()).as("seed %d", seed).isEqualTo(1);
             assertThat(payload.readableBytes()).as("seed %d", seed).isEqualTo(bytes.length);
         }
@@ -171,14 +172,15 @@ class BulkCodecTest {
                 .isPositive();
     }
 
-    private Incoming decode(int type, ByteBuf payload) {
+    private DecodedFrame decode(int type, ByteBuf payload) {
         return codec.decode(new Frame(type, payload));
     }
 
     private void assertMalformed(int type, ByteBuf payload, String reason) {
         assertThat(decode(type, payload))
                 .isInstanceOfSatisfying(
-                        Incoming.Malformed.class, m -> assertThat(m.reason()).contains(reason));
+                        DecodedFrame.Malformed.class,
+                        m -> assertThat(m.reason()).contains(reason));
     }
 
     private static ByteBuf number(int value) {

@@ -4,12 +4,12 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -39,7 +39,7 @@ class ChunkWritesTest {
             new NodeId("s", 1, "127.0.0.1:1"),
             "file",
             4 * CHUNK_BYTES,
-            FileTraits.UNKNOWN,
+            FileMetadata.UNKNOWN,
             CHUNK_BYTES,
             1);
     private final Pages pages = new Pages(header);
@@ -60,8 +60,8 @@ class ChunkWritesTest {
                 TransferFile.copy(
                         header,
                         directory,
-                        LeftOvers.NONE,
-                        Directories.NONE,
+                        PartialCopyCleaner.NONE,
+                        DirectoryStore.NONE,
                         FileOpener.SYSTEM,
                         UnpooledByteBufAllocator.DEFAULT),
                 disk,

@@ -3,13 +3,13 @@ package dev.banyan.overlay.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
-import dev.banyan.overlay.bulk.disk.Naming;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -34,7 +34,7 @@ class TransferFileTest {
             new NodeId("s", 1, "127.0.0.1:1"),
             "file",
             FILE_BYTES,
-            FileTraits.UNKNOWN,
+            FileMetadata.UNKNOWN,
             CHUNK_BYTES,
             1);
     private final Pages pages = new Pages(header);
@@ -58,8 +58,8 @@ class TransferFileTest {
         copy = TransferFile.copy(
                 header,
                 Files.createDirectory(root.resolve("in")),
-                LeftOvers.NONE,
-                Directories.NONE,
+                PartialCopyCleaner.NONE,
+                DirectoryStore.NONE,
                 FileOpener.SYSTEM,
                 allocator);
         for (int index = header.chunkCount() - 1; index >= 0; index--) {
@@ -73,7 +73,7 @@ class TransferFileTest {
     @Test
     void aCopyWithTheRightDigestGetsItsName() throws IOException {
         copy.check(pages);
-        copy.finish(Naming.UNHEARD);
+        copy.finish(CommitListener.UNHEARD);
         copy.close();
         source.close();
         assertThat(Files.mismatch(original, root.resolve("in/file"))).isEqualTo(-1);

@@ -12,7 +12,7 @@ import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.Release;
@@ -45,7 +45,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 SOURCE,
                                 "modules",
                                 1 << 20,
-                                new FileTraits(0640, 1_700_000_000_123_456_789L),
+                                new FileMetadata(0640, 1_700_000_000_123_456_789L),
                                 1 << 16,
                                 4),
                         true,
@@ -53,7 +53,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         new TransferLimit(3, 7_000),
                         Optional.empty()),
                 new TransferMessage.Announce(
-                        new TransferHeader(ID, SOURCE, "motd", 3, FileTraits.UNKNOWN, 1 << 14, 1)
+                        new TransferHeader(ID, SOURCE, "motd", 3, FileMetadata.UNKNOWN, 1 << 14, 1)
                                 .sentAt(1_700_000_000_000L),
                         false,
                         true,
@@ -65,7 +65,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 SOURCE,
                                 "app",
                                 1 << 20,
-                                FileTraits.UNKNOWN,
+                                FileMetadata.UNKNOWN,
                                 1 << 16,
                                 4,
                                 Optional.empty(),
@@ -76,7 +76,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         TransferLimit.NONE,
                         Optional.empty()),
                 new TransferMessage.Announce(
-                                new TransferHeader(ID, SOURCE, "traced", 0, FileTraits.UNKNOWN, 1 << 14, 1),
+                                new TransferHeader(ID, SOURCE, "traced", 0, FileMetadata.UNKNOWN, 1 << 14, 1),
                                 true,
                                 false,
                                 TransferLimit.NONE,
@@ -124,7 +124,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
     @Test
     void refusesAHeaderWithAPathInItsFileName() {
         byte[] bytes = codec.encode(new TransferMessage.Announce(
-                new TransferHeader(ID, SOURCE, "XXetc", 1 << 20, FileTraits.UNKNOWN, 1 << 16, 4),
+                new TransferHeader(ID, SOURCE, "XXetc", 1 << 20, FileMetadata.UNKNOWN, 1 << 16, 4),
                 true,
                 false,
                 TransferLimit.NONE,
@@ -137,7 +137,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
 
     @Test
     void refusesAnAnnouncementWithContentOfNoBytes() {
-        TransferHeader header = new TransferHeader(ID, SOURCE, "motd", 1, FileTraits.UNKNOWN, 1 << 14, 1);
+        TransferHeader header = new TransferHeader(ID, SOURCE, "motd", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
         byte[] bytes = codec.encode(new TransferMessage.Announce(
                 header, false, true, TransferLimit.NONE, Optional.of(new InlineContent(new byte[] {77}))));
         String text = new String(bytes, StandardCharsets.ISO_8859_1);

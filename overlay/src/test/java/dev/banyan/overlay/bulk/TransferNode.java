@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -74,7 +74,7 @@ final class TransferNode implements TransferListener {
     private final Config config;
     private final EventLoop loop;
     private final DiskPool disk;
-    private final LeftOvers leftOvers;
+    private final PartialCopyCleaner leftOvers;
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private volatile @Nullable TransferSnapshot snapshot;
     private volatile @Nullable TransferSnapshot snapshotAtEnd;
@@ -86,7 +86,7 @@ final class TransferNode implements TransferListener {
         this.directory = Files.createDirectories(root.resolve(name));
         Section bulk = Section.at(config, "banyan.bulk");
         this.hot = new HotBudget(BulkSettings.from(bulk).hotBytes());
-        this.leftOvers = new LeftOvers(BulkSettings.from(bulk).resumeKeep(), InstantSource.system());
+        this.leftOvers = new PartialCopyCleaner(BulkSettings.from(bulk).resumeKeep(), InstantSource.system());
         this.disk = new DiskPool(DiskPoolSettings.from(bulk.section("disk")), name);
         this.links = LinkService.start(new LinkService.Wiring(
                 LinkSettings.from(Section.at(config, "banyan.link")),
@@ -139,7 +139,7 @@ final class TransferNode implements TransferListener {
                 id,
                 fileName,
                 mostBytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 chunkBytes,
                 1,
                 Optional.empty(),
@@ -223,7 +223,9 @@ final class TransferNode implements TransferListener {
 
     TransferSnapshot snapshot() {
         TransferSnapshot latest = snapshot;
-        return latest == null ? new Meter().snapshot(0, new MemberState.Waiting(), 0, false, NO_STATS, 0, 0) : latest;
+        return latest == null
+                ? new TransferMeter().snapshot(0, new MemberState.Waiting(), 0, false, NO_STATS, 0, 0)
+                : latest;
     }
 
     /** What was known when the file was whole, or could not become so. */
@@ -287,7 +289,7 @@ final class TransferNode implements TransferListener {
                 allocator,
                 opener,
                 leftOvers,
-                Directories.NONE,
+                DirectoryStore.NONE,
                 this);
     }
 

@@ -4,7 +4,7 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -60,7 +60,7 @@ class HooksTest {
 
     private Hooks.Owed arrives(String name, String content) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileTraits.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileMetadata.UNKNOWN, 1 << 14, 1);
         assertThat(hooks.areStartedBy(header)).isTrue();
         Path fresh = Files.writeString(directory.resolve("fresh"), content);
         Hooks.Owed owed = hooks.owe(header, target(name), fresh, "", false);
@@ -156,7 +156,7 @@ class HooksTest {
 
     private Hooks.Owed sameAgain(String name) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileTraits.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileMetadata.UNKNOWN, 1 << 14, 1);
         return hooks.owe(header, target(name), target(name), "", true);
     }
 
@@ -218,7 +218,7 @@ class HooksTest {
 
     private Hooks.Owed versionArrives(String version) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, "app", 1, FileTraits.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers), BUILD, "app", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
         Path files = Files.createDirectory(target(version));
         Hooks.Owed owed = hooks.owe(header, target("app"), files, version, false);
         Files.deleteIfExists(target("app"));

@@ -3,9 +3,9 @@ package dev.banyan.overlay.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.release.core.History;
@@ -101,11 +101,11 @@ class ActivationsTest {
         List<String> ids = new ArrayList<>();
         for (int seed = 0; seed < 3; seed++) {
             Path member = Files.createDirectory(temp.resolve("member" + seed));
-            ReceiveStore store = passage.open(member, FileOpener.SYSTEM);
+            IncomingFile store = passage.open(member, FileOpener.SYSTEM);
             for (int chunk : seed == 0 ? passage.chunks(0).stream().sorted().toList() : passage.chunks(seed)) {
                 passage.bring(chunk, store);
             }
-            store.finish(passage.header.traits(), Naming.UNHEARD);
+            store.finish(passage.header.traits(), CommitListener.UNHEARD);
             store.close();
             StoredVersion version = new Versions(member.resolve("app"), FileOpener.SYSTEM).get(1);
             assertThat(Integrity.damage(version, FileOpener.SYSTEM)).isEmpty();
@@ -130,7 +130,7 @@ class ActivationsTest {
         Path slow = Files.createDirectory(temp.resolve("slow"));
         Files.writeString(slow.resolve("file"), "earlier");
         Passage earlier = Passage.of(slow).sentAt(1);
-        ReceiveStore store = earlier.open(in, FileOpener.SYSTEM);
+        IncomingFile store = earlier.open(in, FileOpener.SYSTEM);
         release("later", 2);
 
         assertThatThrownBy(() -> earlier.complete(store)).hasMessageContaining("superseded by a later release");
@@ -169,11 +169,11 @@ class ActivationsTest {
         passage.complete(in);
         Files.writeString(in.resolve("app/app.log"), "order 17");
 
-        ReceiveStore again = ReceiveStore.resume(in, passage.header, receiver(), FileOpener.SYSTEM);
+        IncomingFile again = IncomingFile.resume(in, passage.header, receiver(), FileOpener.SYSTEM);
         assertThat(again.standing()).isPresent();
         again.discard();
         Files.writeString(current(), "edited");
-        assertThatThrownBy(() -> ReceiveStore.resume(in, passage.header, receiver(), FileOpener.SYSTEM))
+        assertThatThrownBy(() -> IncomingFile.resume(in, passage.header, receiver(), FileOpener.SYSTEM))
                 .hasMessageContaining("was received earlier");
 
         assertThat(activations).extracting(Activation::change).containsExactly(Activation.Change.REPEAT);
@@ -280,7 +280,7 @@ class ActivationsTest {
         List<StoredVersion> all = versions.all();
         int current = history().currentNumber();
         for (StoredVersion version : all) {
-            About about = version.about();
+            VersionMetadata about = version.about();
             Files.writeString(version.directory().resolve("about"), """
                     {"format":1,"version":"%s","transfer":"%s","source":"source","contentBytes":%d,"entries":2,\
                     "keepVersions":1,"withOwners":false,"before":"%s"}""".formatted(

@@ -3,9 +3,9 @@ package dev.banyan.overlay.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -90,14 +90,14 @@ class DeathWhileReceivingTest {
     }
 
     private static boolean livesThrough(Passage passage, Path in, DyingOpener opener, int seed) throws IOException {
-        ReceiveStore store = passage.open(in, opener);
+        IncomingFile store = passage.open(in, opener);
         opener.count();
         try {
             for (int index : passage.chunks(seed)) {
                 passage.bring(index, store);
                 store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
             }
-            store.finish(passage.header.traits(), Naming.UNHEARD);
+            store.finish(passage.header.traits(), CommitListener.UNHEARD);
             return true;
         } catch (Killed e) {
             return false;
@@ -154,24 +154,24 @@ class DeathWhileReceivingTest {
         Path original = SampleTree.make(temp.resolve("app"), 8, 1);
         Passage passage = Passage.of(original);
         DyingOpener opener = new DyingOpener(0);
-        ReceiveStore store = passage.open(in, opener);
+        IncomingFile store = passage.open(in, opener);
         for (int index : passage.chunks(1)) {
             passage.bring(index, store);
             store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
         }
         opener.count();
-        assertThatThrownBy(() -> store.finish(passage.header.traits(), Naming.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.traits(), CommitListener.UNHEARD))
                 .isInstanceOf(Killed.class);
         store.close();
 
-        ReceiveStore next = passage.open(in, FileOpener.SYSTEM);
+        IncomingFile next = passage.open(in, FileOpener.SYSTEM);
         assertThat(next.earlier().orElseThrow().claimed().cardinality()).isEqualTo(passage.header.chunkCount());
         for (int index : passage.chunks(1)) {
             ByteBuf chunk = Unpooled.buffer(Passage.CHUNK_BYTES);
             next.read(passage.header.chunkOffset(index), passage.header.chunkLength(index), chunk);
             assertThat(chunk).isEqualTo(passage.chunk(index));
         }
-        next.finish(passage.header.traits(), Naming.UNHEARD);
+        next.finish(passage.header.traits(), CommitListener.UNHEARD);
         next.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));

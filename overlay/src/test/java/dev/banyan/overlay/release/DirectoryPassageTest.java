@@ -2,9 +2,9 @@ package dev.banyan.overlay.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -28,13 +28,13 @@ class DirectoryPassageTest {
         Path original = SampleTree.make(temp.resolve("app"), NAMES, seed);
         Path in = Files.createDirectory(temp.resolve("in"));
         Passage passage = Passage.of(original);
-        ReceiveStore store = passage.open(in, FileOpener.SYSTEM);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
 
         for (int index : passage.chunks(seed)) {
             passage.bring(index, store);
             assertThat(in.resolve("app")).doesNotExist();
         }
-        store.finish(passage.header.traits(), Naming.UNHEARD);
+        store.finish(passage.header.traits(), CommitListener.UNHEARD);
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
         // Late members get it from here.

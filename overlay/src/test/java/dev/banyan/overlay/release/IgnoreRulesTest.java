@@ -154,7 +154,7 @@ class IgnoreRulesTest {
     @Test
     void aLegacyEncodingAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
         Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.ISO_8859_1));
-        TreeScan.Selection rules = IgnoreRules.of(List.of(), List.of()).in(temp, "");
+        DirectoryScan.Selection rules = IgnoreRules.of(List.of(), List.of()).in(temp, "");
         assertThat(rules.takes(RawNames.ofText("größe"), false)).isFalse();
         assertThat(rules.takes("Icon\r", false)).isFalse();
         assertThat(rules.takes("Icon", true)).isTrue();
@@ -164,8 +164,8 @@ class IgnoreRulesTest {
         Path table = Files.createTempFile("table", "");
         try (var file = FileChannel.open(
                 table, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            TreeScan.of(root, IgnoreRules.of(exclude, include), false, file);
-            TableReader reader = new TableReader(
+            DirectoryScan.of(root, IgnoreRules.of(exclude, include), false, file);
+            ManifestReader reader = new ManifestReader(
                     (position, length, into) -> Positional.read(file, position, length, into), 0, file.size(), 0);
             List<String> names = new ArrayList<>();
             while (reader.hasNext()) {
@@ -269,7 +269,7 @@ class IgnoreRulesTest {
         Files.writeString(root.resolve("file"), "x");
         Path busy = Files.writeString(root.resolve("busy"), "x");
         Files.setLastModifiedTime(root, FileTime.fromMillis(0));
-        TreeScan.Selection withoutBusy = new TreeScan.Selection() {
+        DirectoryScan.Selection withoutBusy = new DirectoryScan.Selection() {
             @Override
             public boolean takes(String path, boolean isDirectory) {
                 if (!path.equals("busy")) {
@@ -288,7 +288,7 @@ class IgnoreRulesTest {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {
-            assertThat(TreeScan.of(root, withoutBusy, false, table).contentBytes())
+            assertThat(DirectoryScan.of(root, withoutBusy, false, table).contentBytes())
                     .isEqualTo(1);
         }
     }

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.Directories;
+import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -67,7 +67,7 @@ final class Passage {
                 SOURCE,
                 name,
                 bytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 CHUNK_BYTES,
                 1,
                 Optional.empty(),
@@ -79,8 +79,8 @@ final class Passage {
         return new ReceivedDirectories(false, opener, InstantSource.system(), later -> {});
     }
 
-    ReceiveStore open(Path receiveDirectory, FileOpener opener) throws StoreException {
-        return ReceiveStore.resume(receiveDirectory, header, receiver(opener), opener);
+    IncomingFile open(Path receiveDirectory, FileOpener opener) throws StoreException {
+        return IncomingFile.resume(receiveDirectory, header, receiver(opener), opener);
     }
 
     /** All chunks, in an order of that seed. */
@@ -93,7 +93,7 @@ final class Passage {
         return chunks;
     }
 
-    void bring(int index, ReceiveStore store) throws StoreException {
+    void bring(int index, IncomingFile store) throws StoreException {
         store.write(header.chunkOffset(index), chunk(index));
     }
 
@@ -110,15 +110,16 @@ final class Passage {
 
     /** The same where the operator lets senders say whom files belong to. */
     void completeWithOwners(Path receiveDirectory) throws StoreException {
-        Directories directories = new ReceivedDirectories(true, FileOpener.SYSTEM, InstantSource.system(), later -> {});
-        complete(ReceiveStore.resume(receiveDirectory, header, directories, FileOpener.SYSTEM));
+        DirectoryStore directories =
+                new ReceivedDirectories(true, FileOpener.SYSTEM, InstantSource.system(), later -> {});
+        complete(IncomingFile.resume(receiveDirectory, header, directories, FileOpener.SYSTEM));
     }
 
-    void complete(ReceiveStore store) throws StoreException {
+    void complete(IncomingFile store) throws StoreException {
         for (int index : chunks(1)) {
             bring(index, store);
         }
-        store.finish(header.traits(), Naming.UNHEARD);
+        store.finish(header.traits(), CommitListener.UNHEARD);
         store.close();
     }
 }

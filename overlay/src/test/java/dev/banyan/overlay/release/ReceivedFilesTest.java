@@ -3,7 +3,7 @@ package dev.banyan.overlay.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -43,7 +43,7 @@ class ReceivedFilesTest {
 
     private Delivery announce(String group, String sender, long millis) {
         TransferHeader header = new TransferHeader(
-                new TransferId(sender, 1, 1), new NodeId(sender, 1, "h:1"), "f", 1, FileTraits.UNKNOWN, 1 << 14, 1);
+                new TransferId(sender, 1, 1), new NodeId(sender, 1, "h:1"), "f", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
         return files.announced(group, in, header.sentAt(millis));
     }
 

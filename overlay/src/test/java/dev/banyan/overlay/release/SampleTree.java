@@ -127,7 +127,7 @@ public final class SampleTree {
 
     private static void list(Path path, String name, Map<String, String> listing, Map<String, String> firstNames)
             throws IOException {
-        FileFacts facts = FileFacts.of(path);
+        FileStatus facts = FileStatus.of(path);
         String text = facts.type() + " " + Integer.toOctalString(facts.mode()) + " " + facts.modified();
         switch (facts.type()) {
             case LINK -> text += " " + Files.readSymbolicLink(path).toUri();

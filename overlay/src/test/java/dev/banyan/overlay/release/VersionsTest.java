@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Naming;
-import dev.banyan.overlay.bulk.disk.ReceiveStore;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Release;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -121,11 +121,12 @@ class VersionsTest {
         assertThat(Files.readAttributes(in.resolve("with").resolve("program"), "unix:uid,gid"))
                 .containsEntry("uid", 4711)
                 .containsEntry("gid", 4712);
-        assertThat(FileFacts.of(in.resolve("with").resolve("program")).mode()).isEqualTo(04755);
+        assertThat(FileStatus.of(in.resolve("with").resolve("program")).mode()).isEqualTo(04755);
         for (String name : List.of("refused", "without")) {
             assertThat(Files.getAttribute(in.resolve(name).resolve("program"), "unix:uid"))
                     .isEqualTo(0);
-            assertThat(FileFacts.of(in.resolve(name).resolve("program")).mode()).isEqualTo(0755);
+            assertThat(FileStatus.of(in.resolve(name).resolve("program")).mode())
+                    .isEqualTo(0755);
         }
     }
 
@@ -187,7 +188,7 @@ class VersionsTest {
 
         assertThat(in.resolve("app").toRealPath()).isEqualTo(in.toRealPath().resolve("app.versions/1/files"));
         for (String directory : List.of("app.versions", "app.versions/1")) {
-            assertThat(FileFacts.of(in.resolve(directory)).mode()).isEqualTo(0755);
+            assertThat(FileStatus.of(in.resolve(directory)).mode()).isEqualTo(0755);
         }
     }
 
@@ -248,11 +249,11 @@ class VersionsTest {
 
     @Test
     void aFileDoesNotTakeTheNameOfADirectoryThatCameMeanwhile() throws IOException {
-        ReceiveStore file = ReceiveStore.open(in, "app", "transfer", 1, FileOpener.SYSTEM);
+        IncomingFile file = IncomingFile.open(in, "app", "transfer", 1, FileOpener.SYSTEM);
         file.write(0, Unpooled.wrappedBuffer(new byte[1]));
         send(1, 0);
 
-        assertThatThrownBy(() -> file.finish(FileTraits.UNKNOWN, Naming.UNHEARD))
+        assertThatThrownBy(() -> file.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD))
                 .hasMessageContaining("a directory was received under this name");
         file.discard();
         assertThat(in.resolve("app").resolve("file")).hasContent("version 1");
@@ -277,12 +278,12 @@ class VersionsTest {
         Files.write(app.resolve("hole-in-one-chunk"), Arrays.copyOf(new byte[] {1}, 9000));
         Files.writeString(app.resolve("long"), "x".repeat(3 * Passage.CHUNK_BYTES));
         Passage passage = Passage.of(app);
-        ReceiveStore store = passage.open(in, FileOpener.SYSTEM);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
         for (int index = 0; index < passage.header.chunkCount(); index++) {
             passage.bring(index, store);
         }
         passage.bring(0, store);
-        store.finish(passage.header.traits(), Naming.UNHEARD);
+        store.finish(passage.header.traits(), CommitListener.UNHEARD);
         store.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(app));
@@ -292,7 +293,7 @@ class VersionsTest {
     void aFileThatAnotherProgramRemovesIsNotReplacedByZeros() throws IOException {
         Files.writeString(app.resolve("file"), "content");
         Passage passage = Passage.of(app);
-        ReceiveStore store = passage.open(in, FileOpener.SYSTEM);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
         for (int index : passage.chunks(1)) {
             passage.bring(index, store);
         }
@@ -300,7 +301,7 @@ class VersionsTest {
             Files.delete(all.filter(path -> path.endsWith("file")).findFirst().orElseThrow());
         }
 
-        assertThatThrownBy(() -> store.finish(passage.header.traits(), Naming.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.traits(), CommitListener.UNHEARD))
                 .hasMessageContaining("was removed by another program");
         store.discard();
         assertThat(in.resolve("app")).doesNotExist();
@@ -312,13 +313,13 @@ class VersionsTest {
         Files.writeString(app.resolve("file"), "content");
         Files.setPosixFilePermissions(app.resolve("file"), PosixFilePermissions.fromString("r--r--r--"));
         Passage passage = Passage.of(app);
-        AtomicReference<ReceiveStore> reader = new AtomicReference<>();
+        AtomicReference<IncomingFile> reader = new AtomicReference<>();
         FileOpener opener = new FileOpener() {
             @Override
             public FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
                     throws IOException {
                 boolean writes = options.contains(StandardOpenOption.WRITE);
-                ReceiveStore store = reader.get();
+                IncomingFile store = reader.get();
                 if (writes && store != null && path.endsWith("table")) {
                     store.read(0, passage.header.chunkLength(0), Unpooled.buffer(Passage.CHUNK_BYTES));
                 }
@@ -330,7 +331,7 @@ class VersionsTest {
                 return FileOpener.SYSTEM.open(path, options, attributes);
             }
         };
-        ReceiveStore store = passage.open(in, opener);
+        IncomingFile store = passage.open(in, opener);
         reader.set(store);
 
         passage.complete(store);

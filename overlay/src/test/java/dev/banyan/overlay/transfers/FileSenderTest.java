@@ -9,7 +9,7 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
-import dev.banyan.overlay.bulk.disk.LeftOvers;
+import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.group.GroupCommand;
@@ -41,7 +41,7 @@ class FileSenderTest {
     void aFileThatIsSentWhileTheGroupEndsIsClosedAndFails() throws Exception {
         DiskPool disk = new DiskPool(new DiskPoolSettings(1, false, 1), "a");
         TransferFactory transfers = new TransferFactory(
-                null, disk, null, null, null, null, LeftOvers.NONE, null, null, Set.of(), System::nanoTime);
+                null, disk, null, null, null, null, PartialCopyCleaner.NONE, null, null, Set.of(), System::nanoTime);
         GroupHost host = new GroupHost(
                 new NodeId("a", 17, "127.0.0.1:1"),
                 "127.0.0.1:2",

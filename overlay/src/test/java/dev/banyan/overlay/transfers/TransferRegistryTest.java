@@ -11,7 +11,7 @@ import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -32,7 +32,13 @@ import org.junit.jupiter.api.Test;
 class TransferRegistryTest {
     private static final NodeId SOURCE = new NodeId("a", 17, "127.0.0.1:1");
     private static final TransferHeader HEADER = new TransferHeader(
-            new TransferId("a", 17, 1), SOURCE, "file", 1 << 20, FileTraits.UNKNOWN, TransferHeader.CHUNK_BYTES_MIN, 1);
+            new TransferId("a", 17, 1),
+            SOURCE,
+            "file",
+            1 << 20,
+            FileMetadata.UNKNOWN,
+            TransferHeader.CHUNK_BYTES_MIN,
+            1);
 
     private long nanos;
     private final TransferRegistry view =

@@ -10,11 +10,11 @@ final class AccessReports {
 
     private final AccessEstimate estimate = new AccessEstimate();
     private final Neighbourhood neighbourhood;
-    private final TransferTable transfers;
-    private final Roster roster;
+    private final TransferRegistry transfers;
+    private final MemberTracker roster;
     private AccessRate told = AccessRate.UNKNOWN;
 
-    AccessReports(Neighbourhood neighbourhood, TransferTable transfers, Roster roster) {
+    AccessReports(Neighbourhood neighbourhood, TransferRegistry transfers, MemberTracker roster) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.roster = roster;
@@ -30,7 +30,7 @@ final class AccessReports {
      * A transfer has moved bytes for a while. Its first window says nothing, since it began in it, nor does what it moves under a limit
      * of its own.
      */
-    void measured(Share share, AccessRate window, long nowNanos) {
+    void measured(TransferRecord share, AccessRate window, long nowNanos) {
         boolean first = !share.begun;
         share.begun = true;
         if (first || share.limit.bitsPerSecond() > 0) {
@@ -40,7 +40,7 @@ final class AccessReports {
         share.measuredNanos = nowNanos;
         double down = 0;
         double up = 0;
-        for (Share other : transfers.all()) {
+        for (TransferRecord other : transfers.all()) {
             double overlap = overlap(nowNanos - other.measuredNanos);
             down += other.measured.down() * overlap;
             up += other.measured.up() * overlap;

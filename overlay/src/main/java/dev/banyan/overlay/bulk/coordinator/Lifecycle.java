@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 /** How transfers begin, are limited and end at one node. Word of each of these goes on to its tree neighbours, and so to all. */
 final class Lifecycle {
     private final Neighbourhood neighbourhood;
-    private final DirectorySettings settings;
-    private final TransferTable transfers;
-    private final Roster roster;
+    private final CoordinatorSettings settings;
+    private final TransferRegistry transfers;
+    private final MemberTracker roster;
     private final AccessReports access;
-    private final Consumer<DirectoryEffect> effects;
+    private final Consumer<CoordinatorEffect> effects;
     private final InlineBudget inline;
 
     Lifecycle(
             Neighbourhood neighbourhood,
-            DirectorySettings settings,
-            TransferTable transfers,
-            Roster roster,
+            CoordinatorSettings settings,
+            TransferRegistry transfers,
+            MemberTracker roster,
             AccessReports access,
-            Consumer<DirectoryEffect> effects) {
+            Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.transfers = transfers;
@@ -48,7 +48,7 @@ final class Lifecycle {
             refuse(header.id(), "another member fetches it by now");
             return;
         }
-        Optional<Share> later = transfers.all().stream()
+        Optional<TransferRecord> later = transfers.all().stream()
                 .filter(share -> share.header.obsoletes(header) || isOvertaken(header, share.header))
                 .findFirst();
         if (later.isPresent()) {
@@ -81,7 +81,7 @@ final class Lifecycle {
      */
     void makeRoom() {
         makeRoom(false, settings.transfersMax(), "half of banyan.bulk.max-transfers");
-        makeRoom(true, TransferTable.FETCHED_MAX, "half of what a node knows of fetched content");
+        makeRoom(true, TransferRegistry.FETCHED_MAX, "half of what a node knows of fetched content");
     }
 
     private void makeRoom(boolean fetched, int most, String bound) {
@@ -92,7 +92,7 @@ final class Lifecycle {
         }
         // Of a full table any: those in front may all be under way.
         int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
-        for (Share share : List.copyOf(transfers.all())) {
+        for (TransferRecord share : List.copyOf(transfers.all())) {
             if (share.header.origin().isPresent() != fetched) {
                 continue;
             }
@@ -111,7 +111,7 @@ final class Lifecycle {
         if (newer.origin().isPresent()) {
             return;
         }
-        for (Share share : List.copyOf(transfers.all())) {
+        for (TransferRecord share : List.copyOf(transfers.all())) {
             TransferHeader header = share.header;
             boolean competes = header.origin().isEmpty()
                     && header.fileName().equals(newer.fileName())
@@ -131,7 +131,7 @@ final class Lifecycle {
     }
 
     /** A source that only seemed gone may still revive what the root withdraws. */
-    private void withdraw(Share share, String reason) {
+    private void withdraw(TransferRecord share, String reason) {
         end(new TransferMessage.Ended(share.header.id(), reason, !share.isSource), null);
     }
 
@@ -141,20 +141,20 @@ final class Lifecycle {
      * @param learntFrom the neighbour who announced it; empty at the source
      * @param trace that neighbour's part in the trace of the transfer
      */
-    Share begin(
+    TransferRecord begin(
             TransferHeader header,
             Optional<NodeId> learntFrom,
             TransferLimit limit,
             Optional<InlineContent> content,
             Optional<String> trace,
             long nowNanos) {
-        Share share = transfers.add(header, limit);
+        TransferRecord share = transfers.add(header, limit);
         share.trace = trace;
         if (share.takesPart) {
-            effects.accept(new DirectoryEffect.Start(header, learntFrom, content, trace));
+            effects.accept(new CoordinatorEffect.Start(header, learntFrom, content, trace));
         }
         if (share.takesPart && limit.bitsPerSecond() > 0) {
-            effects.accept(new DirectoryEffect.Limited(header.id(), limit.bitsPerSecond()));
+            effects.accept(new CoordinatorEffect.Limited(header.id(), limit.bitsPerSecond()));
         }
         Optional<InlineContent> told = content.filter(c -> inline.take(nowNanos, c.length()));
         for (NodeId peer : neighbourhood.peers()) {
@@ -167,18 +167,19 @@ final class Lifecycle {
     }
 
     /** A client of this node wants fetched content: takes part from now on. */
-    void take(Share share) {
+    void take(TransferRecord share) {
         share.take();
         NodeId learntFrom = share.towardsSource().orElse(share.header.source());
-        effects.accept(new DirectoryEffect.Start(share.header, Optional.of(learntFrom), Optional.empty(), share.trace));
+        effects.accept(
+                new CoordinatorEffect.Start(share.header, Optional.of(learntFrom), Optional.empty(), share.trace));
         if (share.limit.bitsPerSecond() > 0) {
-            effects.accept(new DirectoryEffect.Limited(share.header.id(), share.limit.bitsPerSecond()));
+            effects.accept(new CoordinatorEffect.Limited(share.header.id(), share.limit.bitsPerSecond()));
         }
         joined(share, List.of(neighbourhood.self));
     }
 
     /** Members have asked for fetched content: the root is to know of those that are news. */
-    void joined(Share share, List<NodeId> takers) {
+    void joined(TransferRecord share, List<NodeId> takers) {
         List<NodeId> news = takers.stream()
                 .filter(taker -> share.joined.size() < settings.membersMax() && share.joined.add(taker))
                 .toList();
@@ -189,18 +190,18 @@ final class Lifecycle {
     }
 
     /** This node has no room for fetched content any more: others take it from each other. */
-    void release(Share share) {
+    void release(TransferRecord share) {
         if (share.isSource) {
             withdraw(share, "its source needs the room");
         } else if (share.takesPart) {
             share.release();
-            effects.accept(new DirectoryEffect.End(share.header.id(), "this node needs the room", false));
+            effects.accept(new CoordinatorEffect.End(share.header.id(), "this node needs the room", false));
             left(share, List.of(neighbourhood.self));
         }
     }
 
     /** Members do not keep fetched content any more. */
-    void left(Share share, List<NodeId> takers) {
+    void left(TransferRecord share, List<NodeId> takers) {
         List<NodeId> news = takers.stream().filter(share.joined::remove).toList();
         if (!news.isEmpty()) {
             share.schedule.rosterChanged();
@@ -209,7 +210,7 @@ final class Lifecycle {
     }
 
     /** A parent is told of all that have asked. */
-    void tellJoined(Share share, NodeId parent) {
+    void tellJoined(TransferRecord share, NodeId parent) {
         List<NodeId> all = List.copyOf(share.joined);
         for (int from = 0; from < all.size(); from += settings.resultsPerMessage()) {
             int end = Math.min(all.size(), from + settings.resultsPerMessage());
@@ -222,7 +223,7 @@ final class Lifecycle {
      * that stays for the new transfer. Every member does so when it hears of the new one, so nothing is passed on.
      */
     void endSuperseded(TransferHeader header) {
-        for (Share share : List.copyOf(transfers.all())) {
+        for (TransferRecord share : List.copyOf(transfers.all())) {
             if (header.supersedes(share.header)) {
                 String reason = header.origin().isPresent()
                         ? "another member brings it"
@@ -238,16 +239,16 @@ final class Lifecycle {
     }
 
     /** A newer limit is in force from now on. */
-    void limit(Share share, TransferLimit limit, @Nullable NodeId saidBy) {
+    void limit(TransferRecord share, TransferLimit limit, @Nullable NodeId saidBy) {
         share.limit = limit;
         if (share.takesPart) {
-            effects.accept(new DirectoryEffect.Limited(share.header.id(), limit.bitsPerSecond()));
+            effects.accept(new CoordinatorEffect.Limited(share.header.id(), limit.bitsPerSecond()));
         }
         neighbourhood.passOn(new TransferMessage.Limit(share.header.id(), limit), saidBy);
     }
 
     /** The source has heard nothing of members for long: the root says what became of them. */
-    void missed(Share share, List<NodeId> members) {
+    void missed(TransferRecord share, List<NodeId> members) {
         if (!roster.missed(share, members)) {
             neighbourhood.tellParent(new TransferMessage.Missed(share.header.id(), members));
         }
@@ -259,20 +260,20 @@ final class Lifecycle {
         if (before != null && (!before.sourceGone() || word.sourceGone())) {
             return;
         }
-        Share share = transfers.end(word);
+        TransferRecord share = transfers.end(word);
         if (share != null) {
             ended(share, word.reason(), word.sourceGone(), word.cause());
         }
         neighbourhood.passOn(word, saidBy);
     }
 
-    private void ended(Share share, String reason, boolean mayReturn, Optional<String> cause) {
+    private void ended(TransferRecord share, String reason, boolean mayReturn, Optional<String> cause) {
         if (share.takesPart) {
-            effects.accept(new DirectoryEffect.End(share.header.id(), reason, mayReturn, cause));
+            effects.accept(new CoordinatorEffect.End(share.header.id(), reason, mayReturn, cause));
         }
     }
 
     void refuse(TransferId id, String reason) {
-        effects.accept(new DirectoryEffect.Refused(id, reason));
+        effects.accept(new CoordinatorEffect.Refused(id, reason));
     }
 }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Takers;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -310,7 +310,7 @@ final class MemberResults {
     }
 
     /** @param takers who is to get the file */
-    TransferOutcome outcome(TransferId id, Takers takers, boolean complete, Optional<String> sourceFailure) {
+    TransferOutcome outcome(TransferId id, RecipientSet takers, boolean complete, Optional<String> sourceFailure) {
         List<NodeId> verified = new ArrayList<>();
         List<ResultEntry> unverified = new ArrayList<>();
         SortedMap<String, HookRun> hooks = new TreeMap<>();

@@ -9,19 +9,19 @@ import java.util.Optional;
 /** What tree neighbours say of transfers, and what of it is believed. */
 final class NeighbourMessages {
     private final Neighbourhood neighbourhood;
-    private final TransferTable transfers;
+    private final TransferRegistry transfers;
     private final Lifecycle lifecycle;
     private final Planning planning;
     private final AccessReports access;
-    private final Claims claims;
+    private final FetchLeases claims;
 
     NeighbourMessages(
             Neighbourhood neighbourhood,
-            TransferTable transfers,
+            TransferRegistry transfers,
             Lifecycle lifecycle,
             Planning planning,
             AccessReports access,
-            Claims claims) {
+            FetchLeases claims) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.lifecycle = lifecycle;
@@ -52,7 +52,7 @@ final class NeighbourMessages {
         @Override
         public void announce(TransferMessage.Announce message) {
             TransferId id = message.header().id();
-            Share newer = transfers.newerThan(message.header());
+            TransferRecord newer = transfers.newerThan(message.header());
             if (newer != null) {
                 newer.announce(from);
                 return;
@@ -70,7 +70,7 @@ final class NeighbourMessages {
                 lifecycle.refuse(id, "announced by " + from + wrong.get());
                 return;
             }
-            Share share = transfers.get(id);
+            TransferRecord share = transfers.get(id);
             boolean wasKnown = share != null;
             if (share == null) {
                 lifecycle.withdrawFor(message.header());
@@ -96,7 +96,7 @@ final class NeighbourMessages {
             if (content.isPresent() && content.get().length() != header.fileBytes()) {
                 return Optional.of(" with " + content.get().length() + " of " + header.fileBytes() + " bytes");
             }
-            Share share = transfers.get(header.id());
+            TransferRecord share = transfers.get(header.id());
             if (share != null) {
                 return share.header.agreesWith(header) ? Optional.empty() : Optional.of(" with another header");
             }
@@ -111,13 +111,13 @@ final class NeighbourMessages {
 
         @Override
         public void limit(TransferMessage.Limit message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null) {
                 heardLimit(share, message.limit());
             }
         }
 
-        private void heardLimit(Share share, TransferLimit limit) {
+        private void heardLimit(TransferRecord share, TransferLimit limit) {
             if (!limit.isNewerThan(share.limit)) {
                 return;
             }
@@ -138,7 +138,7 @@ final class NeighbourMessages {
 
         @Override
         public void missed(TransferMessage.Missed message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null && role == LinkRole.CHILD) {
                 lifecycle.missed(share, message.members());
             }
@@ -146,7 +146,7 @@ final class NeighbourMessages {
 
         @Override
         public void plan(TransferMessage.Plan message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null) {
                 planning.received(share, from, message)
                         .ifPresent(reason -> lifecycle.refuse(message.id(), from + " tells " + reason));
@@ -155,7 +155,7 @@ final class NeighbourMessages {
 
         @Override
         public void ended(TransferMessage.Ended message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null && knowsBetter(share, message)) {
                 share.announce(from);
             } else {
@@ -165,7 +165,7 @@ final class NeighbourMessages {
 
         @Override
         public void takersJoined(TransferMessage.TakersJoined message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null && role == LinkRole.CHILD && share.header.origin().isPresent()) {
                 lifecycle.joined(share, message.members());
             }
@@ -173,7 +173,7 @@ final class NeighbourMessages {
 
         @Override
         public void takersLeft(TransferMessage.TakersLeft message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null && role == LinkRole.CHILD) {
                 lifecycle.left(share, message.members());
             }
@@ -213,7 +213,7 @@ final class NeighbourMessages {
         }
 
         /** Whether it is not over: this node is the source, or has another way to one that only seems gone. */
-        private boolean knowsBetter(Share share, TransferMessage.Ended message) {
+        private boolean knowsBetter(TransferRecord share, TransferMessage.Ended message) {
             boolean otherWay =
                     share.towardsSource().filter(way -> !way.equals(from)).isPresent();
             return share.isSource || message.sourceGone() && otherWay;
@@ -221,7 +221,7 @@ final class NeighbourMessages {
 
         @Override
         public void results(TransferMessage.Results message) {
-            Share share = transfers.get(message.id());
+            TransferRecord share = transfers.get(message.id());
             if (share != null) {
                 share.heard(from, message, nowNanos);
             }

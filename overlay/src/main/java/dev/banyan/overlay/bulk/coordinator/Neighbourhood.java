@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Neighbourhood {
     final NodeId self;
     private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();
-    private final Consumer<DirectoryEffect> effects;
+    private final Consumer<CoordinatorEffect> effects;
 
-    Neighbourhood(NodeId self, Consumer<DirectoryEffect> effects) {
+    Neighbourhood(NodeId self, Consumer<CoordinatorEffect> effects) {
         this.self = self;
         this.effects = effects;
     }
@@ -39,7 +39,7 @@ final class Neighbourhood {
     }
 
     void tell(NodeId peer, TransferMessage message) {
-        effects.accept(new DirectoryEffect.SendMessage(peer, message));
+        effects.accept(new CoordinatorEffect.SendMessage(peer, message));
     }
 
     boolean hasParent() {

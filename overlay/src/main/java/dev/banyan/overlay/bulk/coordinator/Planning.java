@@ -21,12 +21,15 @@ import java.util.function.Consumer;
  */
 final class Planning {
     private final Neighbourhood neighbourhood;
-    private final DirectorySettings settings;
-    private final Roster roster;
-    private final Consumer<DirectoryEffect> effects;
+    private final CoordinatorSettings settings;
+    private final MemberTracker roster;
+    private final Consumer<CoordinatorEffect> effects;
 
     Planning(
-            Neighbourhood neighbourhood, DirectorySettings settings, Roster roster, Consumer<DirectoryEffect> effects) {
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            MemberTracker roster,
+            Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.roster = roster;
@@ -34,7 +37,7 @@ final class Planning {
     }
 
     /** Tells neighbours what they lack of the plan. At the root: looks whether another one is needed if that is due. */
-    void update(Share share, long nowNanos) {
+    void update(TransferRecord share, long nowNanos) {
         tellParts(share);
         if (!share.header.isPlanned() || nowNanos < share.schedule.nextWakeNanos()) {
             return;
@@ -47,11 +50,11 @@ final class Planning {
         long epoch = known == null ? 1 : known.version().epoch() + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
         PlanJob job = share.schedule.begin(members, version, share.limit.bitsPerSecond() > 0, nowNanos);
-        effects.accept(new DirectoryEffect.MakePlan(share.header.id(), job));
+        effects.accept(new CoordinatorEffect.MakePlan(share.header.id(), job));
     }
 
     /** What {@link #update} has begun is done. A plan counts unless another node has told a newer one, or the transfer began anew. */
-    void made(Share share, PlanJob job) {
+    void made(TransferRecord share, PlanJob job) {
         if (!share.schedule.made(job)) {
             return;
         }
@@ -65,7 +68,7 @@ final class Planning {
     }
 
     /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
-    long nextWakeNanos(Share share, long nowNanos) {
+    long nextWakeNanos(TransferRecord share, long nowNanos) {
         if (!share.planUntold.isEmpty()) {
             return nowNanos;
         }
@@ -74,14 +77,14 @@ final class Planning {
     }
 
     /** Tells a tree neighbour the plan in force, if there is one, from the next {@link #update} on. */
-    void tell(Share share, NodeId peer) {
+    void tell(TransferRecord share, NodeId peer) {
         if (share.plan != null) {
             share.planUntold.put(peer, 0);
         }
     }
 
     /** One part in each turn: a large plan at once would hold up the event loop. */
-    private void tellParts(Share share) {
+    private void tellParts(TransferRecord share) {
         StripePlan plan = share.plan;
         if (plan == null || share.planUntold.isEmpty()) {
             return;
@@ -113,7 +116,7 @@ final class Planning {
      *
      * @return what is wrong with it; empty if nothing is, also when it is old
      */
-    Optional<String> received(Share share, NodeId from, TransferMessage.Plan message) {
+    Optional<String> received(TransferRecord share, NodeId from, TransferMessage.Plan message) {
         Optional<String> wrong = wrong(share, message);
         if (wrong.isPresent()) {
             return wrong;
@@ -139,7 +142,7 @@ final class Planning {
         return Optional.empty();
     }
 
-    private Optional<String> wrong(Share share, TransferMessage.Plan message) {
+    private Optional<String> wrong(TransferRecord share, TransferMessage.Plan message) {
         int count = message.seatCount();
         if (count < 1 || count > settings.membersMax()) {
             return Optional.of("a plan of " + count + " members, allowed are 1.." + settings.membersMax()
@@ -168,34 +171,34 @@ final class Planning {
     }
 
     /** A bulk link has opened: who was lost may be found again. */
-    void reached(Share share, NodeId peer) {
+    void reached(TransferRecord share, NodeId peer) {
         if (share.lostUpstreams.remove(peer)) {
             aimAnew(share);
         }
     }
 
     /** A peer cannot be reached: if it was to bring a stripe, somebody else is. */
-    void lost(Share share, NodeId peer) {
+    void lost(TransferRecord share, NodeId peer) {
         if (share.upstreams.contains(Optional.of(peer)) && share.lostUpstreams.add(peer)) {
             aimAnew(share);
         }
     }
 
     /** A peer sent what was wrong: as {@link #lost}, but for good. */
-    void avoid(Share share, NodeId peer) {
+    void avoid(TransferRecord share, NodeId peer) {
         if (share.avoidedUpstreams.add(peer)) {
             aimAnew(share);
         }
     }
 
     /** This node has the file after all, by the plan that it has passed on until now. */
-    void taken(Share share) {
+    void taken(TransferRecord share) {
         if (share.plan != null) {
             follow(share, share.plan);
         }
     }
 
-    private void aimAnew(Share share) {
+    private void aimAnew(TransferRecord share) {
         StripePlan plan = share.plan;
         if (plan == null || share.isSource) {
             return;
@@ -203,22 +206,22 @@ final class Planning {
         List<Optional<NodeId>> before = share.upstreams;
         aim(share, plan);
         if (!share.upstreams.equals(before)) {
-            effects.accept(new DirectoryEffect.Planned(share.header.id(), share.upstreams));
+            effects.accept(new CoordinatorEffect.Planned(share.header.id(), share.upstreams));
         }
     }
 
-    private void follow(Share share, StripePlan plan) {
+    private void follow(TransferRecord share, StripePlan plan) {
         share.plan = plan;
         share.planUntold.replaceAll((peer, first) -> 0);
         share.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
         aim(share, plan);
         if (!share.upstreams.isEmpty()) {
-            effects.accept(new DirectoryEffect.Planned(share.header.id(), share.upstreams));
+            effects.accept(new CoordinatorEffect.Planned(share.header.id(), share.upstreams));
         }
     }
 
     /** Links that are wanted are dialled from now on, others that were wanted before are closed. */
-    private void aim(Share share, StripePlan plan) {
+    private void aim(TransferRecord share, StripePlan plan) {
         List<NodeId> before = List.copyOf(share.plannedParents.keySet());
         share.plannedParents.clear();
         if (share.isSource || !share.takesPart) {
@@ -249,12 +252,12 @@ final class Planning {
         }
         for (NodeId peer : before) {
             if (share.forget(peer)) {
-                effects.accept(new DirectoryEffect.CloseBulkLinks(share.header.id(), peer));
+                effects.accept(new CoordinatorEffect.CloseBulkLinks(share.header.id(), peer));
             }
         }
     }
 
-    private static void dial(Share share, StripePlan plan, int seat) {
+    private static void dial(TransferRecord share, StripePlan plan, int seat) {
         StripePlan.Seat of = plan.seats().get(seat);
         share.plannedParents.put(of.node(), of.dataAddress());
     }

@@ -25,10 +25,10 @@ final class ResultReports {
     /** Whether this node is to have the file. */
     private boolean takes;
 
-    private final DirectorySettings settings;
+    private final CoordinatorSettings settings;
     private final Runnable changed;
     private final MemberResults results;
-    private final Farewells farewells = new Farewells();
+    private final LeaveAcknowledgements farewells = new LeaveAcknowledgements();
 
     private MemberState own = new MemberState.Receiving(0);
     private boolean fileLost;
@@ -52,7 +52,7 @@ final class ResultReports {
     private boolean farewellSaid;
 
     /** @param changed called at the source when it knows more */
-    ResultReports(NodeId self, TransferHeader header, DirectorySettings settings, Runnable changed) {
+    ResultReports(NodeId self, TransferHeader header, CoordinatorSettings settings, Runnable changed) {
         this.self = self;
         this.header = header;
         this.isSource = header.source().equals(self);
@@ -251,7 +251,7 @@ final class ResultReports {
         }
         if (leaving && !farewellSaid && results.hasEndedAt(self)) {
             farewellSaid = true;
-            results.merge(Farewells.of(self), nowNanos);
+            results.merge(LeaveAcknowledgements.of(self), nowNanos);
             farewells.said(self, self);
         }
     }

@@ -2,9 +2,9 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.Texts;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -64,14 +64,14 @@ public sealed interface TransferMessage {
      *
      * @param sourceGone only because the source has not been in the tree for long: whoever knows a way to it does not believe this, and
      *     who is announced the transfer again begins again. Else for the whole group and for ever, by the word of the source.
-     * @param cause an {@link EndCause}, for decisions; {@code reason} is for people. Earlier releases neither send nor relay it
+     * @param cause an {@link TransferEndCause}, for decisions; {@code reason} is for people. Earlier releases neither send nor relay it
      */
     record Ended(TransferId id, String reason, boolean sourceGone, Optional<String> cause) implements TransferMessage {
         /** Longer codes belong to a later version. */
         private static final int CAUSE_CHARS_MAX = 64;
 
         public Ended {
-            reason = Texts.reason(reason);
+            reason = UntrustedText.reason(reason);
             cause = cause.filter(code -> code.length() <= CAUSE_CHARS_MAX);
         }
 

@@ -127,7 +127,7 @@ final class ResumeFile {
     }
 
     /** What the file says, once it is usable. */
-    EarlierCopy read() throws IOException {
+    PartialCopy read() throws IOException {
         TransferHeader written =
                 writtenFor(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
         readClaims(new ResumeLayout(written));
@@ -144,7 +144,7 @@ final class ResumeFile {
                 pages.put(page, digests);
             }
         }
-        return new EarlierCopy(claimed, pages);
+        return new PartialCopy(claimed, pages);
     }
 
     private void readClaims(ResumeLayout written) throws IOException {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.bulk.disk;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -18,7 +18,7 @@ public interface SourceContent extends ChunkFile {
     long sizeBytes();
 
     /** What else is told of it, when it was opened. */
-    FileTraits traits();
+    FileMetadata traits();
 
     /** All of something small. */
     default byte[] readAll() throws StoreException {
@@ -60,5 +60,5 @@ public interface SourceContent extends ChunkFile {
      *
      * @throws StoreException if somebody has changed, renamed or removed it since it was opened
      */
-    void keep(FileTraits traits) throws StoreException;
+    void keep(FileMetadata traits) throws StoreException;
 }

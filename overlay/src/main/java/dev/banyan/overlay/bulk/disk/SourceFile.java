@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,14 +30,14 @@ public final class SourceFile implements SourceContent {
     private final FileChannel channel;
     private final long sizeBytes;
     private volatile FileTime modified;
-    private final FileTraits traits;
+    private final FileMetadata traits;
     private final @Nullable Object fileKey;
 
     private SourceFile(
             Path path,
             FileChannel channel,
             long sizeBytes,
-            FileTraits traits,
+            FileMetadata traits,
             FileTime modified,
             @Nullable Object fileKey) {
         this.path = path;
@@ -61,7 +61,7 @@ public final class SourceFile implements SourceContent {
             FileChannel channel = opener.open(path, Set.of(StandardOpenOption.READ));
             try {
                 BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-                FileTraits traits = Traits.of(path, attributes);
+                FileMetadata traits = FileAttributes.of(path, attributes);
                 if (GeneratedContent.isIn(channel)) {
                     try (FileChannel generated = channel) {
                         return nameless(path, GeneratedContent.copyOf(path, generated), traits);
@@ -110,10 +110,10 @@ public final class SourceFile implements SourceContent {
      * @param former the path it had; whatever is there now is another file
      */
     public static SourceFile nameless(Path former, FileChannel channel, long sizeBytes) {
-        return new SourceFile(former, channel, sizeBytes, FileTraits.UNKNOWN, FileTime.fromMillis(0), new Object());
+        return new SourceFile(former, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
 
-    private static SourceFile nameless(Path path, FileChannel content, FileTraits traits) throws IOException {
+    private static SourceFile nameless(Path path, FileChannel content, FileMetadata traits) throws IOException {
         return new SourceFile(path, content, content.size(), traits, FileTime.fromMillis(0), new Object());
     }
 
@@ -128,7 +128,7 @@ public final class SourceFile implements SourceContent {
                 path,
                 channel,
                 attributes.size(),
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 attributes.lastModifiedTime(),
                 attributes.fileKey());
     }
@@ -145,7 +145,7 @@ public final class SourceFile implements SourceContent {
 
     /** Its mode and modification time when it was opened. */
     @Override
-    public FileTraits traits() {
+    public FileMetadata traits() {
         return traits;
     }
 
@@ -210,14 +210,14 @@ public final class SourceFile implements SourceContent {
 
     /** Nobody may read meanwhile: the file gets other traits, which is no change of it. */
     @Override
-    public void keep(FileTraits others) throws StoreException {
+    public void keep(FileMetadata others) throws StoreException {
         checkUnchanged();
         if (!hasItsName()) {
             throw new StoreException(
                     Kind.SOURCE_CHANGED,
                     path + " was what is sent, and was replaced or removed meanwhile; send it again");
         }
-        Traits.give(path, others, path);
+        FileAttributes.give(path, others, path);
         try {
             modified = Files.getLastModifiedTime(path);
             channel.force(true);

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.bulk.disk;
 
-import dev.banyan.overlay.bulk.transfer.Texts;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -50,7 +50,7 @@ public final class StoreException extends IOException {
         if (fault instanceof StoreException known) {
             return known;
         }
-        String text = Texts.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
+        String text = UntrustedText.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
         if (FullDiskText.isIn(text)) {
             return new StoreException(
                     Kind.DISK_FULL,

@@ -43,7 +43,7 @@ final class AccessMeter {
 
     /** Looks who waits, and tells what was moved when a window is over. */
     void update() {
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             link.everPushed |= link.downstream.isOn();
             link.keptUp = link.keptUp || (!waits(link) && counts(link));
         }
@@ -56,18 +56,18 @@ final class AccessMeter {
     }
 
     /** Who has gone to another upstream says nothing; who has all of the file kept up. */
-    private boolean counts(PeerLink link) {
+    private boolean counts(BulkPeer link) {
         return link.downstream.isOn() || (link.everPushed && link.peerHas.nextClearBit(0) >= state.header.chunkCount());
     }
 
-    private boolean waits(PeerLink link) {
+    private boolean waits(BulkPeer link) {
         return link.downstream.toPushCount() > 0 && link.downstream.unsentCount() >= state.settings.unsentChunksLimit();
     }
 
     private void tell() {
         List<NodeId> peers = new ArrayList<>();
         boolean full = true;
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             if (counts(link)) {
                 peers.add(link.peer);
                 full &= !link.keptUp;

@@ -23,7 +23,7 @@ final class Completion {
             told = true;
             state.links.values().forEach(state::sendMap);
         }
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             if (link.complete && link.role == LinkRole.PARENT && !link.done) {
                 link.done = true;
                 state.emit(new TransferEffect.LinkDone(link.number));

@@ -18,7 +18,7 @@ final class Credit {
 
     /** Extends the grants of upstreams where that is worth a frame. */
     void update() {
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             StripeSet stripes = state.stripesFrom(link);
             if (!stripes.isEmpty() && link.stopsDue == 0) {
                 update(link, stripes);
@@ -26,7 +26,7 @@ final class Credit {
         }
     }
 
-    private void update(PeerLink upstream, StripeSet stripes) {
+    private void update(BulkPeer upstream, StripeSet stripes) {
         long share =
                 (state.windowBytes() / 4 * 3 - state.chunks.unstoredBytes()) / state.stripeCount() * stripes.size();
         long credit = upstream.creditBytes();
@@ -52,7 +52,7 @@ final class Credit {
     }
 
     /** Makes sure that the peer may send so many bytes; false if the quarter for pulls has no room for them. */
-    boolean cover(PeerLink link, long bytes) {
+    boolean cover(BulkPeer link, long bytes) {
         long extension = bytes - link.unusedBytes();
         if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - pullCreditBytes())) {
             return false;
@@ -67,11 +67,11 @@ final class Credit {
     private long pullCreditBytes() {
         return state.links.values().stream()
                 .filter(link -> !state.isUpstream(link) && link.stopsDue == 0)
-                .mapToLong(PeerLink::creditBytes)
+                .mapToLong(BulkPeer::creditBytes)
                 .sum();
     }
 
-    private void grant(PeerLink link, long extension) {
+    private void grant(BulkPeer link, long extension) {
         link.grantedBytes += extension;
         state.send(link, new BulkFrame.Grant(link.grantedBytes));
     }

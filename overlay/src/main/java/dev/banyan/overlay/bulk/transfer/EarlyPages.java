@@ -32,7 +32,7 @@ final class EarlyPages {
             int held = state.pages.nextClearBit(0);
             end = Math.min(wantedHere, held / STEP * STEP + TOGETHER);
         }
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             end = Math.max(end, link.pagesWanted);
         }
         return end;
@@ -43,13 +43,13 @@ final class EarlyPages {
         if (end == 0) {
             return;
         }
-        PeerLink upstream = state.upstreams[STRIPE];
+        BulkPeer upstream = state.upstreams[STRIPE];
         boolean lacksPages = !state.isSource && state.pages.nextClearBit(0) < end;
         if (lacksPages && upstream != null && end > upstream.pagesAsked) {
             upstream.pagesAsked = end;
             state.send(upstream, new BulkFrame.PagesWanted(end));
         }
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             if (link.pagesWanted > 0 && link.mapReceived) {
                 state.sendPages(link, 0, link.pagesWanted);
             }

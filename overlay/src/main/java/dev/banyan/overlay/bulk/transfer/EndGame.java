@@ -74,7 +74,7 @@ final class EndGame {
     }
 
     private void update(int index) {
-        PeerLink upstream = state.upstreams[state.stripeOf(index)];
+        BulkPeer upstream = state.upstreams[state.stripeOf(index)];
         Turn turn = turns.get(index);
         if (upstream == null || upstream.wrong.get(index)) {
             turns.remove(index);
@@ -117,7 +117,7 @@ final class EndGame {
     void verified(int index) {
         if (cameFirst.get(index)) {
             cameFirst.clear(index);
-            News.flushToUpstreams(state);
+            ProgressNotifier.flushToUpstreams(state);
         }
     }
 

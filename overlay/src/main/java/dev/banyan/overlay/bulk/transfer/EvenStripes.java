@@ -31,10 +31,10 @@ final class EvenStripes {
             return;
         }
         int lead = 0;
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             lead = takesAll(link) ? lead : Math.max(lead, link.downstream.firstToPush());
         }
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             int first = link.downstream.firstToPush();
             long stillNanos = link.sentNanos + STILL_NANOS;
             if (!takesAll(link)
@@ -48,12 +48,12 @@ final class EvenStripes {
     }
 
     /** Who gets the whole file from here is no stripe, and gates nobody. */
-    private static boolean takesAll(PeerLink link) {
+    private static boolean takesAll(BulkPeer link) {
         return link.downstream.pushesAll();
     }
 
     /** Chunks of the file in which a stripe has as many as so many links may hold unsent. */
-    private int chunks(int links, PeerLink link) {
+    private int chunks(int links, BulkPeer link) {
         return links
                 * state.settings.unsentChunksLimit()
                 * link.downstream.stripes().count();

@@ -20,7 +20,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
     public static final HookRun UNDER_WAY = new HookRun(false, -1, List.of());
 
     public HookRun {
-        output = Texts.lastLines(output, LINES_MAX, CHARS_MAX);
+        output = UntrustedText.lastLines(output, LINES_MAX, CHARS_MAX);
     }
 
     /** The program has ended by itself. */

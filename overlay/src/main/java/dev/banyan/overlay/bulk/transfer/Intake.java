@@ -26,7 +26,7 @@ final class Intake {
      * @return whether it is kept
      */
     boolean page(int number, int page, int bytes, long handle) {
-        PeerLink link = state.links.get(number);
+        BulkPeer link = state.links.get(number);
         if (link == null) {
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
         }
@@ -54,7 +54,7 @@ final class Intake {
      * @return whether it is to be verified
      */
     boolean chunk(int number, int index, int bytes, long handle) {
-        PeerLink link = state.links.get(number);
+        BulkPeer link = state.links.get(number);
         if (link == null) {
             state.counters.strayBytes += bytes;
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
@@ -86,13 +86,13 @@ final class Intake {
         return true;
     }
 
-    private void came(PeerLink link, int stripe) {
+    private void came(BulkPeer link, int stripe) {
         if (state.upstreams[stripe] == link) {
             state.came(stripe);
         }
     }
 
-    private Optional<String> fault(PeerLink link, int index, int bytes) {
+    private Optional<String> fault(BulkPeer link, int index, int bytes) {
         if (index < 0 || index >= state.header.chunkCount()) {
             return Optional.of("it sent chunk " + index + " of " + state.header.chunkCount());
         }
@@ -118,7 +118,7 @@ final class Intake {
         int from = state.chunks.rejected(index);
         state.counters.rejectedChunks++;
         state.refetch.put(index, from);
-        PeerLink link = state.links.get(from);
+        BulkPeer link = state.links.get(from);
         int times = wrong.merge(index, 1, Integer::sum);
         if (times >= WRONG_LIMITS * state.settings.badChunkLimit()) {
             wrong.remove(index);
@@ -136,7 +136,7 @@ final class Intake {
         wrong.remove(index);
     }
 
-    private void blame(PeerLink link, int index) {
+    private void blame(BulkPeer link, int index) {
         link.wrong.set(index);
         link.badChunks++;
         if (link.badChunks >= state.settings.badChunkLimit()) {

@@ -49,7 +49,7 @@ public sealed interface MemberState {
     /** Final: the member will not have the file. */
     record Failed(String reason) implements MemberState {
         public Failed {
-            reason = Texts.reason(reason);
+            reason = UntrustedText.reason(reason);
         }
 
         @Override

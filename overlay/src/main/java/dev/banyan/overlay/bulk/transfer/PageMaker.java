@@ -37,7 +37,7 @@ final class PageMaker {
     }
 
     /** Whoever has all that there is must see that there is more, or would never turn to the source for it. */
-    private boolean waits(PeerLink link) {
+    private boolean waits(BulkPeer link) {
         boolean runsDry = link.downstream.isOn()
                 && link.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
         return runsDry || link.mapReceived && !link.pureRelay && link.downstream.isEmpty();

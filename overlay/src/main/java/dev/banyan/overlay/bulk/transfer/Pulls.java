@@ -70,7 +70,7 @@ final class Pulls {
             askAgain(requests);
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
-            PeerLink current = state.upstreams[stripe];
+            BulkPeer current = state.upstreams[stripe];
             if (current != null && state.links.size() > 1 && upstreams.isIdle(stripe, current)) {
                 askForHoles(stripe, current, requests);
             }
@@ -82,7 +82,7 @@ final class Pulls {
             }
         }
         requests.forEach((number, indexes) -> {
-            PeerLink link = state.links.get(number);
+            BulkPeer link = state.links.get(number);
             if (link != null) {
                 state.send(link, new BulkFrame.Request(indexes.stream().sorted().toList()));
             }
@@ -92,7 +92,7 @@ final class Pulls {
     private void askAgain(TreeMap<Integer, List<Integer>> requests) {
         state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
         for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
-            PeerLink link = linkFor(entry.getKey(), entry.getValue());
+            BulkPeer link = linkFor(entry.getKey(), entry.getValue());
             if (link != null && ask(entry.getKey(), link, requests)) {
                 state.refetch.remove(entry.getKey());
             }
@@ -101,7 +101,7 @@ final class Pulls {
 
     /** Reclaims the credit of a peer whose requested chunks another peer has delivered. */
     private void settleIdle() {
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             if (link.unusedBytes() > 0 && !state.chunks.isAsked(link.number)) {
                 state.settle(link);
             }
@@ -116,12 +116,12 @@ final class Pulls {
         return next;
     }
 
-    private void askForHoles(int stripe, PeerLink current, TreeMap<Integer, List<Integer>> requests) {
+    private void askForHoles(int stripe, BulkPeer current, TreeMap<Integer, List<Integer>> requests) {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current.offersOf(missing) > 0) {
             return;
         }
-        for (PeerLink link : worstLast()) {
+        for (BulkPeer link : worstLast()) {
             boolean tooSoon = state.leadsToSource(link) && !upstreams.mayUseSource(stripe);
             if (link == current || tooSoon || !canAsk(link)) {
                 continue;
@@ -145,7 +145,7 @@ final class Pulls {
      */
     private void askTwice(int index, TreeMap<Integer, List<Integer>> requests) {
         boolean othersWill = false;
-        for (PeerLink link : worstLast()) {
+        for (BulkPeer link : worstLast()) {
             if (othersWill && state.leadsToSource(link)) {
                 return;
             }
@@ -161,7 +161,7 @@ final class Pulls {
         }
     }
 
-    private boolean ask(int index, PeerLink link, TreeMap<Integer, List<Integer>> requests) {
+    private boolean ask(int index, BulkPeer link, TreeMap<Integer, List<Integer>> requests) {
         if (state.chunks.asked().size() >= state.settings.requestWindow()) {
             return false;
         }
@@ -189,10 +189,10 @@ final class Pulls {
      * Who is to be asked: another than the last one and than those who sent it wrong if possible, also if that has to be waited for; a pure
      * relay only where it is the upstream. An upstream that is late with the chunk is not asked for it, since it pushes it.
      */
-    private @Nullable PeerLink linkFor(int index, int lastTried) {
-        PeerLink again = null;
+    private @Nullable BulkPeer linkFor(int index, int lastTried) {
+        BulkPeer again = null;
         boolean othersWill = false;
-        for (PeerLink link : worstLast()) {
+        for (BulkPeer link : worstLast()) {
             boolean gives = link.offers(index) || mayBring(link, index);
             if (!gives || !link.isUsable() || endGame.isLate(index, link.number)) {
                 continue;
@@ -209,7 +209,7 @@ final class Pulls {
     }
 
     /** A pure relay does not show what it has. One that takes the stripe from this node brings none of it. */
-    private boolean mayBring(PeerLink relay, int index) {
+    private boolean mayBring(BulkPeer relay, int index) {
         int stripe = state.stripeOf(index);
         return relay.pureRelay
                 && state.upstreams[stripe] == relay
@@ -220,17 +220,17 @@ final class Pulls {
      * The links on which least is asked for first, but that to the source, on whose uplink all depend, behind them, and behind that those to
      * peers that sent what was wrong.
      */
-    private List<PeerLink> worstLast() {
+    private List<BulkPeer> worstLast() {
         TreeMap<Integer, Integer> open = new TreeMap<>();
         state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
-        List<PeerLink> order = new ArrayList<>(state.links.values());
-        order.sort(Comparator.comparing((PeerLink link) -> state.atFault.contains(link.peer))
+        List<BulkPeer> order = new ArrayList<>(state.links.values());
+        order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
                 .thenComparing(state::leadsToSource)
                 .thenComparing(link -> open.getOrDefault(link.number, 0)));
         return order;
     }
 
-    private static boolean canAsk(PeerLink link) {
+    private static boolean canAsk(BulkPeer link) {
         return link.isUsable() && link.stopsDue == 0;
     }
 }

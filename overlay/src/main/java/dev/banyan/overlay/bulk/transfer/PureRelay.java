@@ -24,7 +24,7 @@ final class PureRelay {
         state.chunks.fileLost();
         state.refetch.clear();
         state.emit(new TransferEffect.AbandonFile());
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             link.news.clear();
             link.wanted.clear();
             link.wanted.or(lacking);
@@ -49,7 +49,7 @@ final class PureRelay {
     }
 
     /** Tells an upstream only what has changed: a whole have-map would make it send again what is on its way. */
-    private void tell(PeerLink upstream) {
+    private void tell(BulkPeer upstream) {
         BitSet wanted = state.wantedFrom(upstream);
         BitSet less = (BitSet) upstream.wanted.clone();
         less.andNot(state.chunks.inHand());
@@ -64,7 +64,7 @@ final class PureRelay {
     }
 
     /** Asks for those that the upstream is to push and nobody was asked for yet. */
-    private void ask(PeerLink upstream, BitSet chunks) {
+    private void ask(BulkPeer upstream, BitSet chunks) {
         List<Integer> asked = new ArrayList<>();
         for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
             boolean pulled = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);

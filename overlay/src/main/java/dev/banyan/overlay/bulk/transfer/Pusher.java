@@ -22,7 +22,7 @@ final class Pusher {
         int limit;
         do {
             limit = even.limit();
-            for (PeerLink link : state.links.values()) {
+            for (BulkPeer link : state.links.values()) {
                 if (link.mapReceived) {
                     pump(link);
                 }
@@ -38,7 +38,7 @@ final class Pusher {
      * @param from the link it came over, which knows; a number of no link if it was not received
      */
     void verified(int index, int from) {
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             if (link.mapReceived && !link.peerHas.get(index)) {
                 link.downstream.add(index);
             }
@@ -52,7 +52,7 @@ final class Pusher {
         return even.nextWakeNanos();
     }
 
-    private void pump(PeerLink link) {
+    private void pump(BulkPeer link) {
         Downstream downstream = link.downstream;
         while (downstream.unsentCount() < state.settings.unsentChunksLimit()) {
             int index = downstream.next(even.limit());

@@ -58,7 +58,7 @@ public record Release(
     public static void requireDigest(String digest) {
         if (!VERSION.matcher(digest).matches()) {
             throw new IllegalArgumentException(
-                    "the version of a directory has 64 hexadecimal digits, was " + Texts.quoted(digest));
+                    "the version of a directory has 64 hexadecimal digits, was " + UntrustedText.quoted(digest));
         }
     }
 

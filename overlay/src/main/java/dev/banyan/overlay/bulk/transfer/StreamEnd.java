@@ -64,7 +64,7 @@ final class StreamEnd {
     }
 
     /** Tells a neighbour, if there is anything to tell and it has not been told. */
-    void tell(PeerLink link) {
+    void tell(BulkPeer link) {
         if (end != null && !link.toldEnd) {
             link.toldEnd = true;
             state.send(link, end);

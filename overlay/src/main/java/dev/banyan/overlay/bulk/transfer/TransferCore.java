@@ -26,7 +26,7 @@ public final class TransferCore {
     }
 
     final TransferState state;
-    private final FrameReader frames;
+    private final BulkFrameHandler frames;
     private final UpstreamChoice upstreams;
     private final Credit credit;
     private final EndGame endGame;
@@ -37,15 +37,15 @@ public final class TransferCore {
     private final EarlyPages earlyPages;
     private final PageMaker pageMaker;
     private final PureRelay relay;
-    private final News news;
+    private final ProgressNotifier news;
     private final Completion completion;
     private final HoldBack holdBack;
-    private final OwnCopy copy;
+    private final LocalCopy copy;
 
     private TransferCore(
             TransferHeader header, TransferSettings settings, boolean isSource, Optional<NodeId> learntFrom) {
         state = new TransferState(header, settings, isSource);
-        frames = new FrameReader(state);
+        frames = new BulkFrameHandler(state);
         upstreams = new UpstreamChoice(state, learntFrom);
         holdBack = new HoldBack(state);
         credit = new Credit(state, holdBack);
@@ -57,9 +57,9 @@ public final class TransferCore {
         earlyPages = new EarlyPages(state);
         pageMaker = new PageMaker(state, earlyPages);
         relay = new PureRelay(state);
-        news = new News(state);
+        news = new ProgressNotifier(state);
         completion = new Completion(state);
-        copy = new OwnCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, news);
+        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, news);
     }
 
     /** The core of the node that has the file. */
@@ -124,7 +124,7 @@ public final class TransferCore {
             return state.header.fileBytes();
         }
         int chunks = state.chunks.verified().length();
-        for (PeerLink link : state.links.values()) {
+        for (BulkPeer link : state.links.values()) {
             chunks = link.pureRelay ? chunks : Math.max(chunks, link.peerHas.length());
         }
         return (long) chunks * state.header.chunkBytes();
@@ -180,12 +180,12 @@ public final class TransferCore {
                     "this node has " + state.links.size()
                             + " bulk links of the transfer already (banyan.bulk.link-limit)"));
         } else {
-            open(new PeerLink(link, peer, role));
+            open(new BulkPeer(link, peer, role));
         }
         return update();
     }
 
-    private void open(PeerLink link) {
+    private void open(BulkPeer link) {
         if (state.links.putIfAbsent(link.number, link) != null) {
             throw new IllegalStateException("link " + link.number + " of " + state.header.id() + " opened twice");
         }
@@ -225,7 +225,7 @@ public final class TransferCore {
     /** The chunk of a SendChunk effect could not be read from the file; nothing of it was sent. */
     public List<TransferEffect> sendFailed(long nowNanos, int link, int index, String reason) {
         state.nowNanos = nowNanos;
-        PeerLink open = state.links.get(link);
+        BulkPeer open = state.links.get(link);
         if (open != null && open.downstream.notSent(index, state.header.chunkLength(index))) {
             state.counters.sentBytes -= state.header.chunkLength(index);
             open.peerHas.clear(index);
@@ -237,9 +237,9 @@ public final class TransferCore {
         return update();
     }
 
-    private List<TransferEffect> onLink(long nowNanos, int link, Consumer<PeerLink> action) {
+    private List<TransferEffect> onLink(long nowNanos, int link, Consumer<BulkPeer> action) {
         state.nowNanos = nowNanos;
-        PeerLink open = state.links.get(link);
+        BulkPeer open = state.links.get(link);
         if (open != null) {
             action.accept(open);
         }

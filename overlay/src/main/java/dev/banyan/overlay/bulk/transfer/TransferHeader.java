@@ -36,10 +36,10 @@ public record TransferHeader(
         NodeId source,
         String fileName,
         long fileBytes,
-        FileTraits traits,
+        FileMetadata traits,
         int chunkBytes,
         int stripes,
-        Optional<Takers> chosen,
+        Optional<RecipientSet> chosen,
         Optional<OriginFetch> origin,
         Optional<Release> release,
         Optional<Long> streamMost,
@@ -107,10 +107,10 @@ public record TransferHeader(
             NodeId source,
             String fileName,
             long fileBytes,
-            FileTraits traits,
+            FileMetadata traits,
             int chunkBytes,
             int stripes,
-            Optional<Takers> chosen,
+            Optional<RecipientSet> chosen,
             Optional<OriginFetch> origin,
             Optional<Release> release,
             Optional<Long> streamMost) {
@@ -135,10 +135,10 @@ public record TransferHeader(
             NodeId source,
             String fileName,
             long fileBytes,
-            FileTraits traits,
+            FileMetadata traits,
             int chunkBytes,
             int stripes,
-            Optional<Takers> chosen,
+            Optional<RecipientSet> chosen,
             Optional<OriginFetch> origin,
             Optional<Release> release) {
         this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, origin, release, Optional.empty());
@@ -150,10 +150,10 @@ public record TransferHeader(
             NodeId source,
             String fileName,
             long fileBytes,
-            FileTraits traits,
+            FileMetadata traits,
             int chunkBytes,
             int stripes,
-            Optional<Takers> chosen,
+            Optional<RecipientSet> chosen,
             Optional<OriginFetch> origin) {
         this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, origin, Optional.empty());
     }
@@ -164,10 +164,10 @@ public record TransferHeader(
             NodeId source,
             String fileName,
             long fileBytes,
-            FileTraits traits,
+            FileMetadata traits,
             int chunkBytes,
             int stripes,
-            Optional<Takers> chosen) {
+            Optional<RecipientSet> chosen) {
         this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, Optional.empty());
     }
 
@@ -177,7 +177,7 @@ public record TransferHeader(
             NodeId source,
             String fileName,
             long fileBytes,
-            FileTraits traits,
+            FileMetadata traits,
             int chunkBytes,
             int stripes) {
         this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, Optional.empty());
@@ -384,8 +384,8 @@ public record TransferHeader(
     }
 
     /** The members that are to get the file. */
-    public Takers takers() {
-        return chosen.orElse(Takers.ALL);
+    public RecipientSet takers() {
+        return chosen.orElse(RecipientSet.ALL);
     }
 
     /** Whether all members are to have the file. */
@@ -456,7 +456,7 @@ public record TransferHeader(
                 && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
         if (!plain) {
             throw new IllegalArgumentException("file name must be a plain name of 1.." + NAME_BYTES_MAX
-                    + " bytes, without path, '..' and control characters, was " + Texts.quoted(name));
+                    + " bytes, without path, '..' and control characters, was " + UntrustedText.quoted(name));
         }
         return name;
     }

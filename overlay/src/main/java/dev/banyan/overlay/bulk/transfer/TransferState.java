@@ -28,7 +28,7 @@ final class TransferState {
     final boolean isSource;
     final ChunkTable chunks;
     final BitSet pages = new BitSet();
-    final TreeMap<Integer, PeerLink> links = new TreeMap<>();
+    final TreeMap<Integer, BulkPeer> links = new TreeMap<>();
     /** Peers that sent what was wrong: nothing is taken from them while anybody else has it. */
     final TreeSet<NodeId> atFault = new TreeSet<>();
     /** Chunks that came wrong or were asked for in vain, with the link to be tried last. */
@@ -39,7 +39,7 @@ final class TransferState {
 
     /** The one link that pushes the chunks of each stripe; null where there is none. */
     @Nullable
-    PeerLink[] upstreams;
+    BulkPeer[] upstreams;
 
     private @Nullable BitSet[] stripeChunks;
     /** When the upstream of each stripe was last seen at work. */
@@ -67,7 +67,7 @@ final class TransferState {
         this.settings = settings;
         this.isSource = isSource;
         this.chunks = new ChunkTable(header);
-        this.upstreams = new PeerLink[header.stripes()];
+        this.upstreams = new BulkPeer[header.stripes()];
         this.stripeChunks = new BitSet[header.stripes()];
         this.activeNanos = new long[header.stripes()];
         this.gapNanos = new long[header.stripes()];
@@ -79,7 +79,7 @@ final class TransferState {
         if (stripes == upstreams.length) {
             return;
         }
-        upstreams = new PeerLink[stripes];
+        upstreams = new BulkPeer[stripes];
         stripeChunks = new BitSet[stripes];
         activeNanos = new long[stripes];
         long longest = longestGapNanos();
@@ -114,7 +114,7 @@ final class TransferState {
     }
 
     /** The stripes of which the link is the upstream. */
-    StripeSet stripesFrom(PeerLink link) {
+    StripeSet stripesFrom(BulkPeer link) {
         long stripes = 0;
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
@@ -125,8 +125,8 @@ final class TransferState {
     }
 
     /** Whether the link is the upstream of any stripe. */
-    boolean isUpstream(PeerLink link) {
-        for (PeerLink upstream : upstreams) {
+    boolean isUpstream(BulkPeer link) {
+        for (BulkPeer upstream : upstreams) {
             if (upstream == link) {
                 return true;
             }
@@ -136,7 +136,7 @@ final class TransferState {
 
     /** Whether any stripe has an upstream. */
     boolean hasUpstream() {
-        for (PeerLink link : links.values()) {
+        for (BulkPeer link : links.values()) {
             if (isUpstream(link)) {
                 return true;
             }
@@ -168,7 +168,7 @@ final class TransferState {
     }
 
     /** The link shows that it works, or had no chance to. */
-    void active(PeerLink link) {
+    void active(BulkPeer link) {
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
                 activeNanos[stripe] = nowNanos;
@@ -184,12 +184,12 @@ final class TransferState {
     }
 
     /** Whether the source of the transfer is at the other end. */
-    boolean leadsToSource(PeerLink link) {
+    boolean leadsToSource(BulkPeer link) {
         return link.peer.equals(header.source());
     }
 
     /** How many chunks of the stripe the peer has, as far as it has told. */
-    int heldBy(PeerLink link, int stripe) {
+    int heldBy(BulkPeer link, int stripe) {
         return link.offersOf(stripeChunks(stripe));
     }
 
@@ -240,7 +240,7 @@ final class TransferState {
         effects.add(effect);
     }
 
-    void send(PeerLink link, BulkFrame frame) {
+    void send(BulkPeer link, BulkFrame frame) {
         effects.add(new TransferEffect.SendFrame(link.number, frame));
     }
 
@@ -256,14 +256,14 @@ final class TransferState {
     /** Bytes of the window that are neither filled nor promised to a link. */
     long freeBytes() {
         long free = windowBytes() - chunks.unstoredBytes();
-        for (PeerLink link : links.values()) {
+        for (BulkPeer link : links.values()) {
             free -= link.creditBytes();
         }
         return free;
     }
 
     /** Tells the peer what it need not send and, unless this node is a pure relay, what it can have. */
-    void sendMap(PeerLink link) {
+    void sendMap(BulkPeer link) {
         BitSet map = (BitSet) chunks.verified().clone();
         if (pureRelay) {
             map.set(0, header.chunkCount());
@@ -282,7 +282,7 @@ final class TransferState {
     }
 
     /** Sends the pages that this node has and the peer lacks, from one to before another. Who has an earlier copy can say by them what is right. */
-    void sendPages(PeerLink link, int first, int end) {
+    void sendPages(BulkPeer link, int first, int end) {
         BitSet there = link.peerPages;
         for (int page = there.nextClearBit(first); page < end; page = there.nextClearBit(page + 1)) {
             if (pages.get(page)) {
@@ -298,7 +298,7 @@ final class TransferState {
 
     /** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */
     boolean isOwed(int index) {
-        for (PeerLink link : links.values()) {
+        for (BulkPeer link : links.values()) {
             if (link.downstream.needs(index)) {
                 return true;
             }
@@ -307,16 +307,16 @@ final class TransferState {
     }
 
     /** What a pure relay is to get from the peer if that has it: what nobody but the peer needs is none of it. */
-    BitSet wantedFrom(PeerLink link) {
+    BitSet wantedFrom(BulkPeer link) {
         BitSet wanted = chunks.lacking();
         wanted.and(neededByReceivers(link));
         return wanted;
     }
 
     /** What the peers lack that take this node as upstream of it, one of them left out. */
-    BitSet neededByReceivers(@Nullable PeerLink leftOut) {
+    BitSet neededByReceivers(@Nullable BulkPeer leftOut) {
         BitSet needed = new BitSet();
-        for (PeerLink link : links.values()) {
+        for (BulkPeer link : links.values()) {
             if (link != leftOut && link.mapReceived && link.downstream.isOn()) {
                 BitSet lacking = (BitSet)
                         link.downstream.ofPushedStripes(header.chunkCount()).clone();
@@ -328,7 +328,7 @@ final class TransferState {
     }
 
     /** Closes a link on this side's decision and forgets it. */
-    void close(PeerLink link, TransferEffect.CloseCause cause, String reason) {
+    void close(BulkPeer link, TransferEffect.CloseCause cause, String reason) {
         emit(new TransferEffect.CloseLink(link.number, cause, reason));
         if (cause.isPeersFault()) {
             atFault.add(link.peer);
@@ -337,13 +337,13 @@ final class TransferState {
     }
 
     /** Closes a link whose peer broke the rules. */
-    void protocolError(PeerLink link, String reason) {
+    void protocolError(BulkPeer link, String reason) {
         counters.protocolErrors++;
         close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error of " + link.peer + ": " + reason);
     }
 
     /** Forgets a link; what was asked for on it must be asked for elsewhere. */
-    void remove(PeerLink link) {
+    void remove(BulkPeer link) {
         links.remove(link.number);
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
@@ -354,20 +354,20 @@ final class TransferState {
     }
 
     /** Has a peer stop what it does for this node: it gives its unused credit back. */
-    void stop(PeerLink link) {
+    void stop(BulkPeer link) {
         link.stopsDue++;
         takeBackRequests(link);
         send(link, new BulkFrame.Upstream(StripeSet.NONE));
     }
 
     /** Takes back the credit of a neighbour that brings nothing, or it would be lost for other pulls. */
-    void settle(@Nullable PeerLink link) {
+    void settle(@Nullable BulkPeer link) {
         if (link != null && !isUpstream(link) && link.stopsDue == 0) {
             stop(link);
         }
     }
 
-    private void takeBackRequests(PeerLink link) {
+    private void takeBackRequests(BulkPeer link) {
         List<Integer> indexes = new ArrayList<>();
         chunks.asked().forEach((index, asked) -> {
             if (asked.link() == link.number) {

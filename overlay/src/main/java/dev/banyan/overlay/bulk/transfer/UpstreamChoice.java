@@ -89,13 +89,13 @@ final class UpstreamChoice {
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             update(stripe);
         }
-        for (PeerLink link : List.copyOf(state.links.values())) {
+        for (BulkPeer link : List.copyOf(state.links.values())) {
             tell(link, state.stripesFrom(link));
         }
     }
 
     private void update(int stripe) {
-        PeerLink current = state.upstreams[stripe];
+        BulkPeer current = state.upstreams[stripe];
         if (!needsUpstream(stripe)) {
             if (current != null && !state.pureRelay) {
                 state.upstreams[stripe] = null;
@@ -108,7 +108,7 @@ final class UpstreamChoice {
             state.activeNanos[stripe] = state.nowNanos;
         }
         noteLoss(stripe, current);
-        PeerLink better = asPlanned(stripe, current);
+        BulkPeer better = asPlanned(stripe, current);
         if (better == null) {
             better = current == null || current.suspected ? first(stripe) : otherThan(stripe, current);
         }
@@ -127,7 +127,7 @@ final class UpstreamChoice {
     }
 
     /** An upstream pushes all that its view of this node lacks; only what it sent before and was wrong has to be asked for, there or elsewhere. */
-    private void leaveTo(PeerLink upstream, int stripe) {
+    private void leaveTo(BulkPeer upstream, int stripe) {
         state.refetch
                 .entrySet()
                 .removeIf(chunk -> state.stripeOf(chunk.getKey()) == stripe
@@ -140,7 +140,7 @@ final class UpstreamChoice {
     }
 
     /** Who has lost its upstream may get another by the plan, to which a link is to be made: as long as that takes, the source must not send twice. */
-    private void noteLoss(int stripe, @Nullable PeerLink current) {
+    private void noteLoss(int stripe, @Nullable BulkPeer current) {
         if (turns[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(turns[stripe].takenAsPlanned)) {
             turns[stripe].takenAsPlanned = NO_LINK;
         }
@@ -149,7 +149,7 @@ final class UpstreamChoice {
         }
     }
 
-    private void tell(PeerLink link, StripeSet stripes) {
+    private void tell(BulkPeer link, StripeSet stripes) {
         StripeSet told = link.toldStripes;
         if (stripes.isEmpty() && told.isEmpty() || stripes.equals(told)) {
             return;
@@ -160,7 +160,7 @@ final class UpstreamChoice {
             return;
         }
         boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;
-        if (more && (state.pureRelay || !News.flush(state, link))) {
+        if (more && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
             // Whatever it does not know of it would push again.
             state.sendMap(link);
         }
@@ -175,7 +175,7 @@ final class UpstreamChoice {
             if (waits && needsUpstream(stripe)) {
                 next = Math.min(next, patienceEndsNanos);
             }
-            PeerLink current = state.upstreams[stripe];
+            BulkPeer current = state.upstreams[stripe];
             if (current == null && turns[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
                 next = Math.min(next, turns[stripe].sourceNanos);
             }
@@ -189,7 +189,7 @@ final class UpstreamChoice {
         return next;
     }
 
-    private long nextIdleNanos(int stripe, PeerLink current) {
+    private long nextIdleNanos(int stripe, BulkPeer current) {
         long activeNanos = state.activeNanos[stripe];
         long idleNanos = activeNanos + idleNanos(stripe, current);
         if (idleNanos <= state.nowNanos) {
@@ -202,7 +202,7 @@ final class UpstreamChoice {
     }
 
     /** Whether the stripe's upstream has had reason to send and has not. */
-    boolean isIdle(int stripe, PeerLink current) {
+    boolean isIdle(int stripe, BulkPeer current) {
         boolean waitsForCredit =
                 current.creditBytes() < state.header.chunkBytes() && current.creditBytes() < state.header.fileBytes();
         long silentNanos = state.nowNanos - state.activeNanos[stripe];
@@ -213,23 +213,23 @@ final class UpstreamChoice {
     }
 
     /** Two that have lost their upstreams may take each other. By a plan it passes: the other is about to turn to its new one. */
-    private boolean waitsForThisNode(int stripe, PeerLink link) {
+    private boolean waitsForThisNode(int stripe, BulkPeer link) {
         return !isPlanned() && link.downstream.stripes().has(stripe) && hasNothingFor(stripe, link);
     }
 
     /** A pure relay does not show what it has, but what it wants itself. */
-    private boolean hasNothingFor(int stripe, PeerLink link) {
+    private boolean hasNothingFor(int stripe, BulkPeer link) {
         return link.pureRelay
                 ? !link.peerHas.intersects(state.ofStripe(state.chunks.missing(), stripe))
                 : offersNothing(stripe, link);
     }
 
-    private boolean offersNothing(int stripe, PeerLink link) {
+    private boolean offersNothing(int stripe, BulkPeer link) {
         return link.offersOf(state.ofStripe(state.chunks.missing(), stripe)) == 0;
     }
 
     /** What is behind a pure relay does not show. It may be a long way, so each of them gets more time until one brings something. */
-    private long idleNanos(int stripe, PeerLink current) {
+    private long idleNanos(int stripe, BulkPeer current) {
         long nanos = state.patienceNanos(stripe, state.settings.upstreamIdle().toNanos());
         return current.pureRelay ? nanos << Math.min(VAIN_MAX, turns[stripe].vain) : nanos;
     }
@@ -261,7 +261,7 @@ final class UpstreamChoice {
     }
 
     /** Who is upstream by the plan and has nothing to give yet may be far from the source, or be looking for another way itself. */
-    private boolean waitsItself(int stripe, PeerLink current) {
+    private boolean waitsItself(int stripe, BulkPeer current) {
         return turns[stripe].takenAsPlanned == current.number && offersNothing(stripe, current);
     }
 
@@ -272,15 +272,15 @@ final class UpstreamChoice {
     }
 
     /** The one that the plan names, if it has not been tried yet or has something to give again after it was given up. */
-    private @Nullable PeerLink asPlanned(int stripe, @Nullable PeerLink current) {
-        PeerLink planned = planned(stripe, current);
+    private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
+        BulkPeer planned = planned(stripe, current);
         if (planned == null || planned == current) {
             return null;
         }
         if (turns[stripe].takenAsPlanned == planned.number && !givesAgain(stripe, current, planned)) {
             return null;
         }
-        PeerLink ahead = state.leadsToSource(planned) ? ahead(stripe, current) : null;
+        BulkPeer ahead = state.leadsToSource(planned) ? ahead(stripe, current) : null;
         if (ahead != null) {
             return ahead == current ? null : ahead;
         }
@@ -293,7 +293,7 @@ final class UpstreamChoice {
      * from the source, which would send it once more. Not for longer than the patience with a new plan: that one may be slow, and the
      * reason for the plan.
      */
-    private @Nullable PeerLink ahead(int stripe, @Nullable PeerLink current) {
+    private @Nullable BulkPeer ahead(int stripe, @Nullable BulkPeer current) {
         if (state.nowNanos >= patienceEndsNanos) {
             return null;
         }
@@ -302,13 +302,13 @@ final class UpstreamChoice {
             boolean gives = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
             return gives && !state.leadsToSource(current) ? current : null;
         }
-        List<PeerLink> others = state.links.values().stream()
+        List<BulkPeer> others = state.links.values().stream()
                 .filter(link -> link.isUsable() && !state.leadsToSource(link))
                 .toList();
         int most =
                 others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
         // Each stripe has another member behind the source; they do not all turn to the same one.
-        List<PeerLink> ahead = others.stream()
+        List<BulkPeer> ahead = others.stream()
                 .filter(link -> most > 0 && 2 * link.offersOf(missing) >= most)
                 .toList();
         return ahead.isEmpty() ? null : ahead.get(stripe % ahead.size());
@@ -318,7 +318,7 @@ final class UpstreamChoice {
      * The plan has room for the stripe at the planned one and nowhere else: a short silence must not change that for good. Who takes it
      * from the source is ahead of the planned one and would stay so; it goes back, and waits, once that one keeps up again.
      */
-    private boolean givesAgain(int stripe, @Nullable PeerLink current, PeerLink planned) {
+    private boolean givesAgain(int stripe, @Nullable BulkPeer current, BulkPeer planned) {
         if (current == null || state.nowNanos < turns[stripe].returnsNanos) {
             return false;
         }
@@ -330,7 +330,7 @@ final class UpstreamChoice {
         return gives;
     }
 
-    private void returnLater(int stripe, PeerLink planned) {
+    private void returnLater(int stripe, BulkPeer planned) {
         turns[stripe].returnsNanos = afterPatienceNanos();
         turns[stripe].plannedThen = state.heldBy(planned, stripe);
         turns[stripe].ownThen = state.held(stripe);
@@ -340,7 +340,7 @@ final class UpstreamChoice {
      * Whether it has got at least half as much of the stripe as this node since that was last asked, and may catch up about as fast, so
      * that the wait will be short. If it takes this stripe from this node, its gain says nothing.
      */
-    private boolean keepsUp(int stripe, PeerLink planned) {
+    private boolean keepsUp(int stripe, BulkPeer planned) {
         int theirs = state.heldBy(planned, stripe);
         int own = state.held(stripe);
         int gained = theirs - turns[stripe].plannedThen;
@@ -348,14 +348,14 @@ final class UpstreamChoice {
         return fast && !planned.downstream.stripes().has(stripe);
     }
 
-    private @Nullable PeerLink planned(int stripe, @Nullable PeerLink current) {
+    private @Nullable BulkPeer planned(int stripe, @Nullable BulkPeer current) {
         Optional<NodeId> parent =
                 stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
         if (parent.isPresent()) {
             if (current != null && current.isUsable() && current.peer.equals(parent.get())) {
                 return current;
             }
-            for (PeerLink link : state.links.values()) {
+            for (BulkPeer link : state.links.values()) {
                 if (link.isUsable() && link.peer.equals(parent.get())) {
                     return link;
                 }
@@ -365,14 +365,14 @@ final class UpstreamChoice {
     }
 
     /** The best usable link; a pure relay, which shows nothing but may bring all, before none. */
-    private @Nullable PeerLink first(int stripe) {
+    private @Nullable BulkPeer first(int stripe) {
         if (state.nowNanos < patienceEndsNanos) {
             return null;
         }
         BitSet missing = null;
-        PeerLink relay = null;
-        PeerLink likely = null;
-        for (PeerLink link : preferred()) {
+        BulkPeer relay = null;
+        BulkPeer likely = null;
+        for (BulkPeer link : preferred()) {
             if (state.leadsToSource(link) && state.nowNanos < turns[stripe].sourceNanos) {
                 continue;
             }
@@ -392,7 +392,7 @@ final class UpstreamChoice {
     }
 
     /** A neighbour that has more than a few chunks which the idle upstream does not bring; few are pulled instead. */
-    private @Nullable PeerLink otherThan(int stripe, PeerLink current) {
+    private @Nullable BulkPeer otherThan(int stripe, BulkPeer current) {
         boolean vain = waitsForThisNode(stripe, current);
         if (!vain && !isIdle(stripe, current)) {
             return isPlanned() ? null : learntFromInsteadOf(stripe, current);
@@ -401,8 +401,8 @@ final class UpstreamChoice {
         boolean holdsBack = current.offersOf(missing) > 0;
         int few = holdsBack || vain ? 0 : state.settings.requestWindow();
         boolean pullable = false;
-        PeerLink relay = null;
-        for (PeerLink link : preferred()) {
+        BulkPeer relay = null;
+        for (BulkPeer link : preferred()) {
             if (state.leadsToSource(link) && !holdsBack && !mayUseSource(stripe)) {
                 continue;
             }
@@ -418,8 +418,8 @@ final class UpstreamChoice {
     }
 
     /** The way to the source has opened after a default was taken that has nothing: no reason to wait. */
-    private @Nullable PeerLink learntFromInsteadOf(int stripe, PeerLink current) {
-        for (PeerLink link : state.links.values()) {
+    private @Nullable BulkPeer learntFromInsteadOf(int stripe, BulkPeer current) {
+        for (BulkPeer link : state.links.values()) {
             if (link != current && link.isUsable() && preference(link) == 0) {
                 BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
                 return current.offersOf(missing) == 0 && link.offersOf(missing) > 0 ? link : null;
@@ -429,10 +429,10 @@ final class UpstreamChoice {
     }
 
     /** Usable links, those to be preferred first, else in the order of their opening. */
-    private List<PeerLink> preferred() {
-        List<PeerLink> order = new ArrayList<>();
+    private List<BulkPeer> preferred() {
+        List<BulkPeer> order = new ArrayList<>();
         for (int preference = 0; preference <= LAST_CHOICE; preference++) {
-            for (PeerLink link : state.links.values()) {
+            for (BulkPeer link : state.links.values()) {
                 if (link.isUsable() && preference(link) == preference) {
                     order.add(link);
                 }
@@ -445,11 +445,11 @@ final class UpstreamChoice {
         return !state.plannedParents.isEmpty();
     }
 
-    private boolean isDefault(PeerLink link) {
+    private boolean isDefault(BulkPeer link) {
         return isLearntFrom(link) || link.role == LinkRole.PARENT;
     }
 
-    private boolean isLearntFrom(PeerLink link) {
+    private boolean isLearntFrom(BulkPeer link) {
         return learntFrom.isPresent() && learntFrom.get().equals(link.peer);
     }
 
@@ -457,7 +457,7 @@ final class UpstreamChoice {
      * Without a plan: learnt from, parent, others. With one, whose source sends each chunk once: the source last. Behind all who sent what
      * was wrong.
      */
-    private int preference(PeerLink link) {
+    private int preference(BulkPeer link) {
         if (state.atFault.contains(link.peer)) {
             return LAST_CHOICE;
         }

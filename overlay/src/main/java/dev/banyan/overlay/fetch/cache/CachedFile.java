@@ -5,7 +5,7 @@ import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -82,13 +82,13 @@ public final class CachedFile implements SourceContent {
     }
 
     @Override
-    public FileTraits traits() {
-        return FileTraits.UNKNOWN;
+    public FileMetadata traits() {
+        return FileMetadata.UNKNOWN;
     }
 
     /** Cache entries have no mode or time to update. */
     @Override
-    public void keep(FileTraits traits) {}
+    public void keep(FileMetadata traits) {}
 
     @Override
     public void close() {

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.fetch.core;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -319,7 +319,7 @@ public final class FetchCore {
     }
 
     /** A transfer has ended here. Another one may bring the rest. */
-    public List<FetchEffect> ended(long nowNanos, TransferHeader header, DirectoryEffect.End end) {
+    public List<FetchEffect> ended(long nowNanos, TransferHeader header, CoordinatorEffect.End end) {
         String key = keyOf(header);
         Entry entry = entryOf(header);
         if (entry == null) {
@@ -370,7 +370,7 @@ public final class FetchCore {
         }
     }
 
-    private void tell(TransferDirectory.Call call) {
+    private void tell(TransferCoordinator.Call call) {
         effects.add(new FetchEffect.TellDirectory(call));
     }
 

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.fetch.core;
 
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 
 /** What {@link FetchCore} has its shell do. */
 public sealed interface FetchEffect {
@@ -8,7 +8,7 @@ public sealed interface FetchEffect {
     void accept(Visitor visitor);
 
     /** Passes a call to the group's transfer directory. */
-    record TellDirectory(TransferDirectory.Call call) implements FetchEffect {
+    record TellDirectory(TransferCoordinator.Call call) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.tellDirectory(this);

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.state.core.StateActions;
@@ -50,10 +50,10 @@ public interface GroupActions extends StateActions {
     void changed(TreeEvent event);
 
     /** This node takes part in a transfer from now on: makes {@link GroupCore#newTransfer} and runs it. */
-    void start(DirectoryEffect.Start effect);
+    void start(CoordinatorEffect.Start effect);
 
     /** A transfer is refused: an announcement or a request beyond a bound or against the rules. */
-    void refused(DirectoryEffect.Refused effect);
+    void refused(CoordinatorEffect.Refused effect);
 
     /**
      * Dials a bulk link; answered by BulkLinkOpened or BulkLinkClosed.
@@ -63,28 +63,28 @@ public interface GroupActions extends StateActions {
     void openBulkLink(TransferId id, NodeId peer, String dataAddress);
 
     /** Closes the bulk links of the transfer to the peer, open or being dialled. */
-    void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect);
+    void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect);
 
-    /** Runs the job beside the event loop, since it may take seconds; {@link TransferDirectory#planMade} is the answer. */
-    void makePlan(DirectoryEffect.MakePlan effect);
+    /** Runs the job beside the event loop, since it may take seconds; {@link TransferCoordinator#planMade} is the answer. */
+    void makePlan(CoordinatorEffect.MakePlan effect);
 
     /** Tells the transfer who is to push each stripe to this node. */
-    void planned(DirectoryEffect.Planned effect);
+    void planned(CoordinatorEffect.Planned effect);
 
     /** Bounds what this node sends of the transfer from now on. */
-    void limited(DirectoryEffect.Limited effect);
+    void limited(CoordinatorEffect.Limited effect);
 
     /** Ends the transfer at this node. */
-    void end(DirectoryEffect.End effect);
+    void end(CoordinatorEffect.End effect);
 
     /** At the source: {@link GroupCore#outcome} of the transfer has changed. */
-    void resultsChanged(DirectoryEffect.ResultsChanged effect);
+    void resultsChanged(CoordinatorEffect.ResultsChanged effect);
 
     /** Fetches content from outside the group, and sends it to those members that ask for it. */
-    void fetchOrigin(DirectoryEffect.FetchOrigin effect);
+    void fetchOrigin(CoordinatorEffect.FetchOrigin effect);
 
     /** Looks whether this node keeps content that another member begins to fetch. */
-    void lookInStore(DirectoryEffect.LookInStore effect);
+    void lookInStore(CoordinatorEffect.LookInStore effect);
 
     /** The node leaves: closes its publishers. {@link GroupCore#publishersClosed} follows when their last words are in the logs. */
     void closePublishers();

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
-import dev.banyan.overlay.bulk.coordinator.TransferDirectory;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.plan.RosterMember;
@@ -58,7 +58,7 @@ public final class GroupCore {
      * @param leaveTimeout how long a node that leaves waits until all members have what it published
      */
     public record Settings(
-            DirectorySettings directory,
+            CoordinatorSettings directory,
             TransferSettings transfer,
             LiveSettings live,
             StateSettings state,
@@ -67,7 +67,7 @@ public final class GroupCore {
     private final NodeId self;
     private final Settings settings;
     private final Attachment attachment;
-    private final TransferDirectory directory;
+    private final TransferCoordinator directory;
     private final GroupActions actions;
     private final Supplier<StreamHost> streamHost;
     private final TreeLinks links = new TreeLinks();
@@ -105,7 +105,7 @@ public final class GroupCore {
         this.self = self.id();
         this.settings = settings;
         this.attachment = attachment;
-        this.directory = new TransferDirectory(self, settings.directory());
+        this.directory = new TransferCoordinator(self, settings.directory());
         this.actions = actions;
         this.streamHost = streamHost;
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
@@ -131,7 +131,7 @@ public final class GroupCore {
     }
 
     /** The core of a transfer that {@link GroupActions#start} begins. A receiver first hears what it has of the file. */
-    public TransferCore newTransfer(DirectoryEffect.Start start) {
+    public TransferCore newTransfer(CoordinatorEffect.Start start) {
         return start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(start.header(), settings.transfer(), start.learntFrom());
@@ -387,7 +387,7 @@ public final class GroupCore {
     // ---- transfers, and the end
 
     /** Something about transfers: a request of the application, news of one that runs here, or of its links. */
-    public void transfer(long now, TransferDirectory.Call call) {
+    public void transfer(long now, TransferCoordinator.Call call) {
         begin(now);
         carryOut(call.on(directory, now));
         finish();
@@ -513,12 +513,12 @@ public final class GroupCore {
 
     /** Nobody knows where the peer is to be dialled for a transfer. */
     void bulkLinkFailed(TransferId id, NodeId peer) {
-        later.add(() -> carryOut(directory.bulkLinkClosed(nowNanos, id, peer, TransferDirectory.Closing.ORDERLY)));
+        later.add(() -> carryOut(directory.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.Closing.ORDERLY)));
     }
 
     /** What the directory of transfers answers to whatever it is told. */
-    private void carryOut(List<DirectoryEffect> effects) {
-        for (DirectoryEffect effect : effects) {
+    private void carryOut(List<CoordinatorEffect> effects) {
+        for (CoordinatorEffect effect : effects) {
             effect.accept(transferEffects);
         }
         directoryWakeNanos = directory.nextWakeNanos();

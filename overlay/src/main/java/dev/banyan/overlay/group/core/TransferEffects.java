@@ -1,12 +1,12 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;
 
 /** Carries out what the directory of transfers asks for: most of it is for the host. */
-final class TransferEffects implements DirectoryEffect.Visitor {
+final class TransferEffects implements CoordinatorEffect.Visitor {
     private final GroupCore group;
     private final TreeLinks links;
     private final GroupActions actions;
@@ -18,7 +18,7 @@ final class TransferEffects implements DirectoryEffect.Visitor {
     }
 
     @Override
-    public void sendMessage(DirectoryEffect.SendMessage effect) {
+    public void sendMessage(CoordinatorEffect.SendMessage effect) {
         TreeLink link = links.to(effect.peer());
         if (link != null && link.isWritable()) {
             actions.send(link.number, effect.message());
@@ -26,18 +26,18 @@ final class TransferEffects implements DirectoryEffect.Visitor {
     }
 
     @Override
-    public void start(DirectoryEffect.Start effect) {
+    public void start(CoordinatorEffect.Start effect) {
         actions.start(effect);
     }
 
     @Override
-    public void refused(DirectoryEffect.Refused effect) {
+    public void refused(CoordinatorEffect.Refused effect) {
         actions.refused(effect);
     }
 
     /** Without an address the peer is the parent in the tree, unless that has changed since. */
     @Override
-    public void openBulkLink(DirectoryEffect.OpenBulkLink effect) {
+    public void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
         TreeLink link = links.to(effect.peer());
         Optional<String> address = effect.dataAddress()
                 .or(() -> Optional.ofNullable(link)
@@ -51,47 +51,47 @@ final class TransferEffects implements DirectoryEffect.Visitor {
     }
 
     @Override
-    public void closeBulkLinks(DirectoryEffect.CloseBulkLinks effect) {
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         actions.closeBulkLinks(effect);
     }
 
     @Override
-    public void makePlan(DirectoryEffect.MakePlan effect) {
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
         actions.makePlan(effect);
     }
 
     @Override
-    public void planned(DirectoryEffect.Planned effect) {
+    public void planned(CoordinatorEffect.Planned effect) {
         actions.planned(effect);
     }
 
     @Override
-    public void limited(DirectoryEffect.Limited effect) {
+    public void limited(CoordinatorEffect.Limited effect) {
         actions.limited(effect);
     }
 
     @Override
-    public void end(DirectoryEffect.End effect) {
+    public void end(CoordinatorEffect.End effect) {
         actions.end(effect);
     }
 
     @Override
-    public void resultsChanged(DirectoryEffect.ResultsChanged effect) {
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
         actions.resultsChanged(effect);
     }
 
     @Override
-    public void fetchOrigin(DirectoryEffect.FetchOrigin effect) {
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
         actions.fetchOrigin(effect);
     }
 
     @Override
-    public void lookInStore(DirectoryEffect.LookInStore effect) {
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
         actions.lookInStore(effect);
     }
 
     @Override
-    public void mayLeave(DirectoryEffect.MayLeave effect) {
+    public void mayLeave(CoordinatorEffect.MayLeave effect) {
         group.transfersLeft(effect.unanswered());
     }
 }

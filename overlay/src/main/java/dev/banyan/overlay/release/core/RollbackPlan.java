@@ -33,7 +33,7 @@ public record RollbackPlan(
      * @param selection names of the members that are to roll back; empty for all
      * @param digits leading digits of a version ID; empty to undo the latest release that a selected member runs
      */
-    public static RollbackPlan of(String name, Survey survey, List<String> selection, Optional<String> digits)
+    public static RollbackPlan of(String name, VersionSurvey survey, List<String> selection, Optional<String> digits)
             throws RollbackRefusedException {
         if (survey.versions().findAny().isEmpty()) {
             throw new RollbackRefusedException(
@@ -76,7 +76,7 @@ public record RollbackPlan(
         return history.current().orElseThrow();
     }
 
-    private static VersionId named(String name, Survey survey, String digits) throws RollbackRefusedException {
+    private static VersionId named(String name, VersionSurvey survey, String digits) throws RollbackRefusedException {
         String prefix = digits.toLowerCase(Locale.ROOT);
         List<VersionId> found = survey.versions()
                 .map(Version::id)
@@ -94,7 +94,7 @@ public record RollbackPlan(
     }
 
     /** The version that the latest release replaced on most of the members that run it; of equally common ones the oldest. */
-    private static VersionId predecessor(String name, Survey survey, List<History> running)
+    private static VersionId predecessor(String name, VersionSurvey survey, List<History> running)
             throws RollbackRefusedException {
         if (running.isEmpty()) {
             throw new RollbackRefusedException("none of the selected members has the directory " + name
@@ -116,7 +116,7 @@ public record RollbackPlan(
     }
 
     /** Older members report no stamps; a version that another running version replaced is then known to be the earlier one. */
-    private static VersionId latest(Survey survey, List<History> running) {
+    private static VersionId latest(VersionSurvey survey, List<History> running) {
         List<VersionId> current =
                 running.stream().map(history -> currentOf(history).id()).toList();
         List<VersionId> distinct = current.stream().distinct().toList();
@@ -133,7 +133,7 @@ public record RollbackPlan(
                         .thenComparingInt(id -> Collections.frequency(current, id)));
     }
 
-    private static ReleaseStamp lastRelease(Survey survey, VersionId id) {
+    private static ReleaseStamp lastRelease(VersionSurvey survey, VersionId id) {
         return survey.versions()
                 .filter(version -> version.id().equals(id))
                 .map(Version::released)
@@ -146,7 +146,8 @@ public record RollbackPlan(
      *
      * @param isCatchUp whether no selected member has the directory, so that the user evidently wants them to get it
      */
-    private static RollbackTarget offer(Survey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
+    private static RollbackTarget offer(
+            VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
         List<String> holders = those(
                 survey.members(),
                 member -> !survey.isOlder(member)
@@ -161,7 +162,7 @@ public record RollbackPlan(
     }
 
     /** An older member activates its newest copy with the manifest; an older relay hides the content ID from the members behind it. */
-    private static boolean mayMistake(Survey survey, String member, VersionId version) {
+    private static boolean mayMistake(VersionSurvey survey, String member, VersionId version) {
         History history = survey.of(member);
         List<Version> alike = history.versions().stream()
                 .filter(other -> other.id().manifest().equals(version.manifest()))

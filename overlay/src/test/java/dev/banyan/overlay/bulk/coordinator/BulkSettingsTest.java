@@ -55,7 +55,7 @@ class BulkSettingsTest {
         "leave-timeout,-1s"
     })
     void namesTheKeyOfABadValueOfTheDirectory(String key, String value) {
-        assertThatThrownBy(() -> DirectorySettings.from(with(key, value))).hasMessageContaining("banyan.bulk." + key);
+        assertThatThrownBy(() -> CoordinatorSettings.from(with(key, value))).hasMessageContaining("banyan.bulk." + key);
     }
 
     private static Section with(String key, String value) {

@@ -79,7 +79,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(directory.outcome(OWN.id()).orElseThrow().summary()).isEqualTo("0 of 2 verified");
         assertThat(directory.outcome(OWN.id()).orElseThrow().complete()).isFalse();
         detached(X, TreeEvent.Departure.GONE).detached(PARENT, TreeEvent.Departure.LEFT);
-        assertThat(effects(DirectoryEffect.ResultsChanged.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.ResultsChanged.class)).hasSize(1);
         TransferOutcome outcome = directory.outcome(OWN.id()).orElseThrow();
         assertThat(outcome.complete()).isTrue();
         assertThat(outcome.unverified())
@@ -162,7 +162,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(own().complete()).isFalse();
         assertThat(directory.nextWakeNanos()).isLessThanOrEqualTo(nowNanos + Fixtures.MILLI);
         after(1);
-        assertThat(effects(DirectoryEffect.ResultsChanged.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.ResultsChanged.class)).hasSize(1);
         assertThat(own().complete()).isTrue();
         assertThat(own().unverified()).containsExactly(entry(X, 0, new MemberState.Gone()));
     }
@@ -232,7 +232,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(running.values()).containsExactly(OWN);
         from(CHILD, results(OWN.id(), false, entry(again, 1, new MemberState.Verified())));
         after(10_000);
-        assertThat(effects(DirectoryEffect.End.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.End.class)).hasSize(1);
     }
 
     @Test
@@ -249,7 +249,7 @@ class MemberResultsTest extends OneDirectory {
         for (int version = 2; version < 20; version++) {
             ResultEntry report = entry(X, version, new MemberState.Receiving(version));
             after(1_000).from(CHILD, results(OWN.id(), false, report));
-            assertThat(effects(DirectoryEffect.ResultsChanged.class)).hasSize(1);
+            assertThat(effects(CoordinatorEffect.ResultsChanged.class)).hasSize(1);
             assertThat(own().unverified()).containsExactly(report);
             assertThat(own().complete()).isFalse();
         }
@@ -269,7 +269,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(directory.nextWakeNanos()).isLessThanOrEqualTo(nowNanos + 5_000 * Fixtures.MILLI);
         from(CHILD, results(OWN.id(), false, entry(X, 2, new MemberState.Receiving(5))));
         after(5_000);
-        assertThat(effects(DirectoryEffect.ResultsChanged.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.ResultsChanged.class)).hasSize(1);
         assertThat(own().unverified()).containsExactly(entry(X, 0, new MemberState.Gone()));
         assertThat(own().complete()).isTrue();
     }
@@ -318,7 +318,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(own().unverified()).containsExactly(report);
         assertThat(directory.nextWakeNanos()).isLessThanOrEqualTo(nowNanos + Fixtures.MILLI);
         after(1);
-        assertThat(effects(DirectoryEffect.ResultsChanged.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.ResultsChanged.class)).hasSize(1);
         assertThat(own().unverified()).containsExactly(entry(X, 0, new MemberState.Gone()));
         assertThat(own().complete()).isTrue();
     }

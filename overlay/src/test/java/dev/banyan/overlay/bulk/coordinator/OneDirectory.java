@@ -29,8 +29,8 @@ public abstract class OneDirectory {
     static final Duration LOST_PATIENCE = Duration.ofSeconds(7);
     static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
-    public final TransferDirectory directory;
-    public final List<DirectoryEffect> last = new ArrayList<>();
+    public final TransferCoordinator directory;
+    public final List<CoordinatorEffect> last = new ArrayList<>();
     /** Transfers that have started and not ended. */
     final Map<TransferId, TransferHeader> running = new LinkedHashMap<>();
 
@@ -41,13 +41,13 @@ public abstract class OneDirectory {
         this(settings(2, 3));
     }
 
-    OneDirectory(DirectorySettings settings) {
-        directory = new TransferDirectory(Fixtures.member(SELF), settings);
+    OneDirectory(CoordinatorSettings settings) {
+        directory = new TransferCoordinator(Fixtures.member(SELF), settings);
     }
 
-    private static DirectorySettings settings(int transfersMax, int membersMax) {
-        DirectorySettings d = Fixtures.directorySettings();
-        return new DirectorySettings(
+    private static CoordinatorSettings settings(int transfersMax, int membersMax) {
+        CoordinatorSettings d = Fixtures.directorySettings();
+        return new CoordinatorSettings(
                 transfersMax,
                 membersMax,
                 d.endedMax(),
@@ -67,19 +67,19 @@ public abstract class OneDirectory {
                 LEAVE_TIMEOUT);
     }
 
-    private OneDirectory told(List<DirectoryEffect> effects) {
+    private OneDirectory told(List<CoordinatorEffect> effects) {
         last.clear();
         last.addAll(effects);
-        effects(DirectoryEffect.MakePlan.class).forEach(effect -> {
+        effects(CoordinatorEffect.MakePlan.class).forEach(effect -> {
             effect.job().run();
             last.addAll(directory.planMade(nowNanos, effect.id(), effect.job()));
         });
-        for (DirectoryEffect effect : last) {
-            if (effect instanceof DirectoryEffect.Start start) {
+        for (CoordinatorEffect effect : last) {
+            if (effect instanceof CoordinatorEffect.Start start) {
                 running.put(start.header().id(), start.header());
-            } else if (effect instanceof DirectoryEffect.End end) {
+            } else if (effect instanceof CoordinatorEffect.End end) {
                 running.remove(end.id());
-            } else if (effect instanceof DirectoryEffect.Refused) {
+            } else if (effect instanceof CoordinatorEffect.Refused) {
                 refused++;
             }
         }
@@ -115,7 +115,7 @@ public abstract class OneDirectory {
         return told(directory.bulkLinkOpened(nowNanos, id, peer));
     }
 
-    OneDirectory bulkLinkClosed(TransferId id, NodeId peer, TransferDirectory.Closing closing) {
+    OneDirectory bulkLinkClosed(TransferId id, NodeId peer, TransferCoordinator.Closing closing) {
         return told(directory.bulkLinkClosed(nowNanos, id, peer, closing));
     }
 
@@ -181,9 +181,9 @@ public abstract class OneDirectory {
     }
 
     <T extends TransferMessage> List<T> sentTo(NodeId peer, Class<T> kind) {
-        return effects(DirectoryEffect.SendMessage.class).stream()
+        return effects(CoordinatorEffect.SendMessage.class).stream()
                 .filter(e -> e.peer().equals(peer))
-                .map(DirectoryEffect.SendMessage::message)
+                .map(CoordinatorEffect.SendMessage::message)
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();

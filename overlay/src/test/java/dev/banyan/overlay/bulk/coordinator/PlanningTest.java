@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -93,9 +93,9 @@ class PlanningTest extends OneDirectory {
     void partsOfAPlanThatDifferInItsSizeMakeNone() {
         announced().from(PARENT, plan(1, 0, 2, seat(SOURCE, -1, -1)));
         from(PARENT, plan(1, 1, 1000, seat(SELF, 999, 999)));
-        assertThat(effects(DirectoryEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
         from(PARENT, plan(1, 1, 2, seat(SELF, 0, 0)));
-        assertThat(effects(DirectoryEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
     }
 
     @Test
@@ -117,11 +117,11 @@ class PlanningTest extends OneDirectory {
     @Test
     void dialsTheParentsThatThePlanNamesBesidesItsTreeNeighbours() {
         announced().from(PARENT, fourSeats(1));
-        assertThat(effects(DirectoryEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .containsExactly(
-                        new DirectoryEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class))
-                .containsExactly(new DirectoryEffect.OpenBulkLink(STRIPED.id(), FAR, Optional.of("far:7001")));
+                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
+                .containsExactly(new CoordinatorEffect.OpenBulkLink(STRIPED.id(), FAR, Optional.of("far:7001")));
     }
 
     @Test
@@ -131,8 +131,8 @@ class PlanningTest extends OneDirectory {
                 .from(
                         PARENT,
                         plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3), seat(SELF, 1, 3), seat(FAR, 2, 0)));
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class)).isEmpty();
-        assertThat(effects(DirectoryEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
     }
 
     @Test
@@ -142,11 +142,11 @@ class PlanningTest extends OneDirectory {
         from(PARENT, second);
         assertThat(plansTo(CHILD)).containsExactly(second);
         assertThat(plansTo(PARENT)).isEmpty();
-        assertThat(effects(DirectoryEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
         from(CHILD, second);
         assertThat(plansTo(PARENT)).as("the same part again").isEmpty();
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3)));
-        assertThat(effects(DirectoryEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
     }
 
     @Test
@@ -155,7 +155,7 @@ class PlanningTest extends OneDirectory {
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1), seat(PARENT, 0)));
         assertThat(last).isEmpty();
         from(PARENT, plan(1, 0, 4, seat(SOURCE, -1, -1), seat(PARENT, 0, 3)));
-        assertThat(effects(DirectoryEffect.Planned.class)).hasSize(1);
+        assertThat(effects(CoordinatorEffect.Planned.class)).hasSize(1);
     }
 
     private PlanningTest measured(AccessRate rate) {
@@ -277,7 +277,7 @@ class PlanningTest extends OneDirectory {
         from(CHILD, new TransferMessage.AccessTold(FAR, new AccessRate(80_000_000, 80, true, Optional.of(PARENT))));
         membersAttached(children(PARENT));
         TransferId next = new TransferId(SELF.name(), SELF.incarnation(), 2);
-        send(new TransferHeader(next, SELF, "next", 64 << 20, FileTraits.UNKNOWN, Fixtures.CHUNK, 2));
+        send(new TransferHeader(next, SELF, "next", 64 << 20, FileMetadata.UNKNOWN, Fixtures.CHUNK, 2));
         List<StripePlan.Seat> seats = plansTo(CHILD).stream()
                 .filter(plan -> plan.id().equals(next))
                 .findFirst()
@@ -299,12 +299,12 @@ class PlanningTest extends OneDirectory {
     void aNewerPlanClosesTheLinksThatOnlyTheOlderOneWanted() {
         announced().from(PARENT, fourSeats(1));
         from(PARENT, plan(2, 0, 3, seat(SOURCE, -1, -1), seat(PARENT, 0, 0), seat(SELF, 1, 1)));
-        assertThat(effects(DirectoryEffect.CloseBulkLinks.class))
-                .containsExactly(new DirectoryEffect.CloseBulkLinks(STRIPED.id(), FAR));
+        assertThat(effects(CoordinatorEffect.CloseBulkLinks.class))
+                .containsExactly(new CoordinatorEffect.CloseBulkLinks(STRIPED.id(), FAR));
     }
 
     /** Stripe 1 goes from the source by "far" to the parent, which passes on stripe 0, to "other" and to this node. */
-    private OneDirectory orphaned(TransferDirectory.Closing closing) {
+    private OneDirectory orphaned(TransferCoordinator.Closing closing) {
         NodeId other = Fixtures.node("other");
         announced()
                 .from(
@@ -324,73 +324,73 @@ class PlanningTest extends OneDirectory {
 
     @Test
     void whoHasLostThePlannedParentOfAStripeTakesItFromItsBackup() {
-        orphaned(TransferDirectory.Closing.LOST);
-        assertThat(effects(DirectoryEffect.Planned.class))
+        orphaned(TransferCoordinator.Closing.LOST);
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .containsExactly(
-                        new DirectoryEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(PARENT))));
-        bulkLinkClosed(STRIPED.id(), PARENT, TransferDirectory.Closing.LOST);
-        assertThat(effects(DirectoryEffect.Planned.class))
+                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(PARENT))));
+        bulkLinkClosed(STRIPED.id(), PARENT, TransferCoordinator.Closing.LOST);
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .containsExactly(
-                        new DirectoryEffect.Planned(STRIPED.id(), List.of(Optional.of(SOURCE), Optional.of(SOURCE))));
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class))
-                .contains(new DirectoryEffect.OpenBulkLink(STRIPED.id(), SOURCE, Optional.of("source:7001")));
+                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(SOURCE), Optional.of(SOURCE))));
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
+                .contains(new CoordinatorEffect.OpenBulkLink(STRIPED.id(), SOURCE, Optional.of("source:7001")));
     }
 
     @Test
     void aParentThatIsFoundAgainIsTheParentAgain() {
-        orphaned(TransferDirectory.Closing.LOST).bulkLinkOpened(STRIPED.id(), FAR);
-        assertThat(effects(DirectoryEffect.Planned.class))
+        orphaned(TransferCoordinator.Closing.LOST).bulkLinkOpened(STRIPED.id(), FAR);
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .containsExactly(
-                        new DirectoryEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
+                        new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(PARENT), Optional.of(FAR))));
     }
 
     @Test
     void nothingIsTakenByThePlanFromWhoSentWhatWasWrong() {
-        orphaned(TransferDirectory.Closing.PEER_AT_FAULT);
+        orphaned(TransferCoordinator.Closing.PEER_AT_FAULT);
         List<Optional<NodeId>> withoutFar = List.of(Optional.of(PARENT), Optional.of(PARENT));
-        assertThat(effects(DirectoryEffect.Planned.class))
-                .containsExactly(new DirectoryEffect.Planned(STRIPED.id(), withoutFar));
+        assertThat(effects(CoordinatorEffect.Planned.class))
+                .containsExactly(new CoordinatorEffect.Planned(STRIPED.id(), withoutFar));
         nowNanos += 3_600_000_000_000L;
         tick();
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
         // It may still take from this node, and another plan may name it.
         bulkLinkOpened(STRIPED.id(), FAR);
-        assertThat(effects(DirectoryEffect.Planned.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Planned.class)).isEmpty();
         from(PARENT, fourSeats(2));
-        assertThat(effects(DirectoryEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .singleElement()
                 .satisfies(planned -> assertThat(planned.parents()).doesNotContain(Optional.of(FAR)));
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class))
-                .extracting(DirectoryEffect.OpenBulkLink::peer)
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
+                .extracting(CoordinatorEffect.OpenBulkLink::peer)
                 .doesNotContain(FAR);
     }
 
     @Test
     void whoCameAfterThePlanTakesEachStripeFromAnotherMemberThanTheSource() {
         announced().from(PARENT, plan(1, 0, 3, seat(SOURCE, -1, -1), seat(PARENT, 0, 2), seat(FAR, 1, 0)));
-        assertThat(effects(DirectoryEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .singleElement()
                 .satisfies(planned ->
                         assertThat(planned.parents()).containsExactlyInAnyOrder(Optional.of(PARENT), Optional.of(FAR)));
-        assertThat(effects(DirectoryEffect.OpenBulkLink.class))
-                .extracting(DirectoryEffect.OpenBulkLink::peer)
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
+                .extracting(CoordinatorEffect.OpenBulkLink::peer)
                 .containsExactly(FAR);
         from(PARENT, plan(2, 0, 3, seat(SOURCE, -1), seat(PARENT, 0), seat(FAR, 1)));
-        assertThat(effects(DirectoryEffect.Planned.class))
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .as("behind a chain")
-                .containsExactly(new DirectoryEffect.Planned(STRIPED.id(), List.of(Optional.of(FAR))));
+                .containsExactly(new CoordinatorEffect.Planned(STRIPED.id(), List.of(Optional.of(FAR))));
     }
 
     @Test
     void aLinkThatOneEndHasClosedIsNoLoss() {
-        assertThat(orphaned(TransferDirectory.Closing.ORDERLY).effects(DirectoryEffect.Planned.class))
+        assertThat(orphaned(TransferCoordinator.Closing.ORDERLY).effects(CoordinatorEffect.Planned.class))
                 .isEmpty();
     }
 
     @Test
     void theNextPlanDoesNotMakeAnybodyReachable() {
-        orphaned(TransferDirectory.Closing.LOST).from(PARENT, fourSeats(2));
-        assertThat(effects(DirectoryEffect.Planned.class))
+        orphaned(TransferCoordinator.Closing.LOST).from(PARENT, fourSeats(2));
+        assertThat(effects(CoordinatorEffect.Planned.class))
                 .singleElement()
                 .satisfies(planned -> assertThat(planned.parents()).doesNotContain(Optional.of(FAR)));
     }
@@ -399,7 +399,7 @@ class PlanningTest extends OneDirectory {
     void aLinkThatThePlanWantsStaysWhenThePeerIsNoTreeNeighbourAnyMore() {
         announced().from(PARENT, fourSeats(1));
         neighbourDown(PARENT);
-        assertThat(effects(DirectoryEffect.CloseBulkLinks.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.CloseBulkLinks.class)).isEmpty();
     }
 
     @Test
@@ -431,7 +431,7 @@ class PlanningTest extends OneDirectory {
 
     private void refuses(TransferMessage.Plan plan, String why) {
         from(PARENT, plan);
-        assertThat(effects(DirectoryEffect.Refused.class))
+        assertThat(effects(CoordinatorEffect.Refused.class))
                 .singleElement()
                 .satisfies(refused ->
                         assertThat(refused.reason()).contains("parent").contains(why));

@@ -2,11 +2,11 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.Release;
-import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -25,24 +25,24 @@ class ReleaseOffersTest extends OneDirectory {
                 source,
                 name,
                 10,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
-                Optional.of(new Takers(List.of(to))),
+                Optional.of(new RecipientSet(List.of(to))),
                 Optional.empty(),
                 Optional.of(new Release(Release.FORMAT, "0".repeat(64), 5, 1, false).sentAt(sentMillis)));
     }
 
     private List<TransferId> ended() {
-        return effects(DirectoryEffect.End.class).stream()
-                .map(DirectoryEffect.End::id)
+        return effects(CoordinatorEffect.End.class).stream()
+                .map(CoordinatorEffect.End::id)
                 .toList();
     }
 
     private void receiveFromASenderThatLeaves(TransferHeader header) {
         membersAttached(members(SELF, header.source()));
         from(CHILD, announce(header, true));
-        assertThat(effects(DirectoryEffect.Start.class))
+        assertThat(effects(CoordinatorEffect.Start.class))
                 .as("the start of " + header.id())
                 .hasSize(1);
         localState(header.id(), new MemberState.Verified());
@@ -100,10 +100,10 @@ class ReleaseOffersTest extends OneDirectory {
                         source,
                         "app",
                         10,
-                        FileTraits.UNKNOWN,
+                        FileMetadata.UNKNOWN,
                         TransferHeader.CHUNK_BYTES_MIN,
                         1,
-                        Optional.of(new Takers(List.of(to))))
+                        Optional.of(new RecipientSet(List.of(to))))
                 .sentAt(sentMillis);
     }
 
@@ -128,7 +128,7 @@ class ReleaseOffersTest extends OneDirectory {
         send(file(SELF, 2, 5));
 
         assertThat(ended()).isEmpty();
-        assertThat(effects(DirectoryEffect.Refused.class))
+        assertThat(effects(CoordinatorEffect.Refused.class))
                 .singleElement()
                 .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded by a later send"));
     }
@@ -139,7 +139,7 @@ class ReleaseOffersTest extends OneDirectory {
 
         from(CHILD, announce(file(BUILD, 1, 0), false));
 
-        assertThat(effects(DirectoryEffect.Refused.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Refused.class)).isEmpty();
     }
 
     @Test
@@ -148,7 +148,7 @@ class ReleaseOffersTest extends OneDirectory {
 
         send(release(SELF, "app", 5));
 
-        assertThat(effects(DirectoryEffect.Refused.class))
+        assertThat(effects(CoordinatorEffect.Refused.class))
                 .singleElement()
                 .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded"));
     }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -20,7 +20,7 @@ class SentAgainTest extends OneDirectory {
                 source,
                 fileName,
                 FOREIGN.fileBytes(),
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 Fixtures.CHUNK,
                 1);
     }
@@ -41,8 +41,8 @@ class SentAgainTest extends OneDirectory {
         TransferHeader anew = sentAnew(OWN);
         neighbours().send(OWN);
         send(anew);
-        assertThat(effects(DirectoryEffect.End.class))
-                .containsExactly(new DirectoryEffect.End(OWN.id(), "a newer data.bin is sent", false));
+        assertThat(effects(CoordinatorEffect.End.class))
+                .containsExactly(new CoordinatorEffect.End(OWN.id(), "a newer data.bin is sent", false));
         assertThat(running.values()).containsExactly(anew);
         assertThat(sentTo(CHILD)).containsExactly(announce(anew, true, true));
     }
@@ -56,8 +56,8 @@ class SentAgainTest extends OneDirectory {
             assertThat(last.subList(0, 2))
                     .as("an unfinished copy stays: first it is left, then taken up")
                     .containsExactly(
-                            new DirectoryEffect.End(before.id(), "a newer data.bin is sent", true),
-                            new DirectoryEffect.Start(anew, Optional.of(PARENT), Optional.empty()));
+                            new CoordinatorEffect.End(before.id(), "a newer data.bin is sent", true),
+                            new CoordinatorEffect.Start(anew, Optional.of(PARENT), Optional.empty()));
             assertThat(running.values()).containsExactly(anew);
             assertThat(sentTo(CHILD)).containsExactly(announce(anew, false));
             before = anew;
@@ -72,12 +72,12 @@ class SentAgainTest extends OneDirectory {
                 source,
                 FOREIGN.fileName(),
                 FOREIGN.fileBytes() + 1,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 Fixtures.CHUNK,
                 1);
         neighbours().from(PARENT, announce(FOREIGN, false)).from(PARENT, announce(larger, false));
-        assertThat(effects(DirectoryEffect.End.class))
-                .containsExactly(new DirectoryEffect.End(FOREIGN.id(), "a newer data.bin is sent", false));
+        assertThat(effects(CoordinatorEffect.End.class))
+                .containsExactly(new CoordinatorEffect.End(FOREIGN.id(), "a newer data.bin is sent", false));
     }
 
     @Test
@@ -85,7 +85,7 @@ class SentAgainTest extends OneDirectory {
         for (TransferHeader anew : List.of(sentAnew(FOREIGN), sentByALaterLife(FOREIGN))) {
             neighbours().from(PARENT, announce(anew, false));
             from(CHILD, announce(FOREIGN, false));
-            assertThat(effects(DirectoryEffect.Start.class)).isEmpty();
+            assertThat(effects(CoordinatorEffect.Start.class)).isEmpty();
             assertThat(sentTo(CHILD)).containsExactly(announce(anew, false));
         }
         assertThat(refused).isZero();
@@ -97,7 +97,7 @@ class SentAgainTest extends OneDirectory {
         neighbours().from(PARENT, announce(FOREIGN, false));
         from(PARENT, announce(anew, false)).from(PARENT, new TransferMessage.Ended(anew.id(), "finished", false));
         from(CHILD, announce(FOREIGN, false));
-        assertThat(effects(DirectoryEffect.Start.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.Start.class)).isEmpty();
         assertThat(sentTo(CHILD))
                 .containsExactly(new TransferMessage.Ended(FOREIGN.id(), "a newer data.bin is sent", false));
     }
@@ -107,7 +107,7 @@ class SentAgainTest extends OneDirectory {
         TransferHeader other = of(sentByALaterLife(FOREIGN).source(), 1, "other.bin");
         neighbours().from(PARENT, announce(FOREIGN, false));
         from(PARENT, announce(other, false));
-        assertThat(effects(DirectoryEffect.End.class)).isEmpty();
+        assertThat(effects(CoordinatorEffect.End.class)).isEmpty();
         assertThat(running.values()).containsExactlyInAnyOrder(FOREIGN, other);
     }
 
@@ -117,8 +117,8 @@ class SentAgainTest extends OneDirectory {
         neighbours().send(OWN);
         from(CHILD, results(OWN.id(), false, new ResultEntry(X, 1, new MemberState.Verified())));
         from(PARENT, announce(FOREIGN, false));
-        assertThat(effects(DirectoryEffect.End.class))
-                .containsExactly(new DirectoryEffect.End(OWN.id(), "far sends a newer data.bin", false));
+        assertThat(effects(CoordinatorEffect.End.class))
+                .containsExactly(new CoordinatorEffect.End(OWN.id(), "far sends a newer data.bin", false));
         assertThat(running.values()).containsExactly(FOREIGN);
     }
 }

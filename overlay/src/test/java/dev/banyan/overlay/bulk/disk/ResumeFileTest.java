@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -48,7 +48,7 @@ class ResumeFileTest {
                 new NodeId("s", incarnation, "127.0.0.1:1"),
                 name,
                 fileBytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 chunkBytes,
                 1);
     }
@@ -58,7 +58,7 @@ class ResumeFileTest {
     void crash() throws IOException {
         before = Files.createDirectory(root.resolve("before"));
         directory = Files.createDirectory(root.resolve("after"));
-        ReceiveStore store = open(before, HEADER);
+        IncomingFile store = open(before, HEADER);
         for (int index : new int[] {0, 1, 300}) {
             write(store, index);
         }
@@ -70,8 +70,8 @@ class ResumeFileTest {
 
     @Test
     void whatWasClaimedIsFoundWithItsPages() throws IOException {
-        ReceiveStore store = open(directory, HEADER);
-        EarlierCopy earlier = store.earlier().orElseThrow();
+        IncomingFile store = open(directory, HEADER);
+        PartialCopy earlier = store.earlier().orElseThrow();
         assertThat(earlier.claimed().stream()).containsExactly(0, 1, 300);
         assertThat(earlier.pages()).containsOnlyKeys(0, 4);
         assertThat(earlier.pages().get(0)).isEqualTo(page(0));
@@ -94,7 +94,7 @@ class ResumeFileTest {
             return FileOpener.SYSTEM.open(path, options, attributes);
         };
 
-        ReceiveStore store = ReceiveStore.resume(directory, HEADER, Directories.NONE, strict);
+        IncomingFile store = IncomingFile.resume(directory, HEADER, DirectoryStore.NONE, strict);
 
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         store.close();
@@ -106,7 +106,7 @@ class ResumeFileTest {
         for (Path file : files(directory)) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         }
-        ReceiveStore store = open(directory, HEADER);
+        IncomingFile store = open(directory, HEADER);
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(files(directory))
                 .hasSize(2)
@@ -120,13 +120,13 @@ class ResumeFileTest {
 
     @Test
     void zerosThatWereNeverWrittenAreFoundByALaterLife() throws IOException {
-        ReceiveStore store = open(before, HEADER);
+        IncomingFile store = open(before, HEADER);
         write(store, 0);
         ByteBuf zeros = Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]);
         store.write(200L * CHUNK_BYTES, zeros);
         store.claim(200, () -> page(3));
         store.keep();
-        ReceiveStore again = open(before, HEADER);
+        IncomingFile again = open(before, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 200);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
         again.read(200L * CHUNK_BYTES, CHUNK_BYTES, into);
@@ -136,10 +136,10 @@ class ResumeFileTest {
 
     @Test
     void whatIsKeptTwiceIsStillThere() throws IOException {
-        ReceiveStore store = open(directory, HEADER);
+        IncomingFile store = open(directory, HEADER);
         write(store, 7);
         store.keep();
-        ReceiveStore again = open(directory, HEADER);
+        IncomingFile again = open(directory, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 7, 300);
         again.keep();
         assertThat(names())
@@ -149,7 +149,7 @@ class ResumeFileTest {
 
     @Test
     void nothingIsKeptOfACopyWithoutAChunk() throws IOException {
-        ReceiveStore store = open(before, HEADER);
+        IncomingFile store = open(before, HEADER);
         assertThat(store.earlier()).isEmpty();
         store.keep();
         assertThat(before).isEmptyDirectory();
@@ -158,10 +158,10 @@ class ResumeFileTest {
     @Test
     void aFinishedOrDiscardedCopyLeavesNoState() throws IOException {
         TransferHeader small = header("small", 1, CHUNK_BYTES, 1);
-        ReceiveStore store = open(before, small);
+        IncomingFile store = open(before, small);
         store.write(0, Unpooled.wrappedBuffer(new byte[1]));
         store.claim(0, () -> new byte[64]);
-        store.finish(FileTraits.UNKNOWN, Naming.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
         store.close();
         assertThat(files(before)).extracting(Path::getFileName).containsExactly(Path.of("small"));
 
@@ -172,17 +172,17 @@ class ResumeFileTest {
     @Test
     void aLaterTransferOfTheFileFindsTheChunksAndNoPages() throws IOException {
         TransferHeader later = header("file", HEADER.fileBytes(), CHUNK_BYTES, 2);
-        ReceiveStore store = open(directory, later);
+        IncomingFile store = open(directory, later);
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(store.earlier().orElseThrow().pages()).isEmpty();
         store.claim(1, () -> page(0));
         store.keep();
 
-        ReceiveStore again = open(directory, later);
+        IncomingFile again = open(directory, later);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(again.earlier().orElseThrow().pages()).as("its own").containsOnlyKeys(0);
         again.keep();
-        ReceiveStore former = open(directory, HEADER);
+        IncomingFile former = open(directory, HEADER);
         assertThat(former.earlier().orElseThrow().pages())
                 .as("what is left of its")
                 .containsOnlyKeys(4);
@@ -192,17 +192,17 @@ class ResumeFileTest {
 
     @Test
     void chunksOfAnotherSizeAreFoundWhereTheyLieInThoseThatAreClaimed() throws IOException {
-        ReceiveStore once = open(directory, HEADER);
+        IncomingFile once = open(directory, HEADER);
         write(once, 7);
         once.keep();
-        ReceiveStore twice = open(directory, header("file", HEADER.fileBytes(), 2 * CHUNK_BYTES, 2));
+        IncomingFile twice = open(directory, header("file", HEADER.fileBytes(), 2 * CHUNK_BYTES, 2));
         assertThat(twice.earlier().orElseThrow().claimed().stream())
                 .as("0 with 1, and 300, which is the last; 7 lacks 6")
                 .containsExactly(0, 150);
         assertThat(twice.earlier().orElseThrow().pages()).isEmpty();
         twice.keep();
 
-        ReceiveStore again = open(directory, HEADER);
+        IncomingFile again = open(directory, HEADER);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         again.close();
         assertThat(names()).hasSize(2);
@@ -219,7 +219,7 @@ class ResumeFileTest {
                 CHUNK_BYTES,
                 1);
         for (TransferHeader other : List.of(otherSource, header("file", HEADER.fileBytes() + 1, CHUNK_BYTES, 1))) {
-            ReceiveStore store = open(directory, other);
+            IncomingFile store = open(directory, other);
             assertThat(store.earlier()).as(other.fileKey()).isEmpty();
             store.discard();
         }
@@ -251,7 +251,7 @@ class ResumeFileTest {
     @Test
     void aTornPageIsLeftOutAndItsChunksStayClaimed() throws IOException {
         flip(state(), IDENTITY_BYTES + 301 + 17);
-        ReceiveStore store = open(directory, HEADER);
+        IncomingFile store = open(directory, HEADER);
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(store.earlier().orElseThrow().pages()).containsOnlyKeys(4);
         store.close();
@@ -294,7 +294,7 @@ class ResumeFileTest {
     void aDirectoryWithSomethingInItCostsTheResumptionAndNotTheTransfer() throws IOException {
         Files.delete(state());
         Files.createDirectories(state().resolve("full"));
-        ReceiveStore store = open(directory, HEADER);
+        IncomingFile store = open(directory, HEADER);
         assertThat(store.earlier()).isEmpty();
         write(store, 0);
         store.keep();
@@ -306,7 +306,7 @@ class ResumeFileTest {
         FileOpener full = (path, options, attributes) -> path.toString().endsWith(".state")
                 ? FullDisk.withRoomFor(200).open(path, options, attributes)
                 : FileOpener.SYSTEM.open(path, options, attributes);
-        ReceiveStore store = ReceiveStore.resume(before, HEADER, Directories.NONE, full);
+        IncomingFile store = IncomingFile.resume(before, HEADER, DirectoryStore.NONE, full);
         write(store, 0);
         write(store, 1);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
@@ -318,9 +318,9 @@ class ResumeFileTest {
 
     @Test
     void aCopyThatSomebodyElseWritesIsNotTouchedAndTheNextBeginsAnewBesideIt() throws IOException {
-        ReceiveStore first = open(directory, HEADER);
+        IncomingFile first = open(directory, HEADER);
         byte[] state = Files.readAllBytes(state());
-        ReceiveStore second = open(directory, HEADER);
+        IncomingFile second = open(directory, HEADER);
         assertThat(second.earlier()).isEmpty();
         write(second, 7);
         assertThat(state()).hasBinaryContent(state);
@@ -328,7 +328,7 @@ class ResumeFileTest {
 
         first.discard();
         second.keep();
-        ReceiveStore next = open(directory, HEADER);
+        IncomingFile next = open(directory, HEADER);
         assertThat(next.earlier().orElseThrow().claimed().stream())
                 .as("what is there, before a new one")
                 .containsExactly(7);
@@ -338,7 +338,7 @@ class ResumeFileTest {
 
     @Test
     void moreCopiesThanItsBoundAreRefused() throws IOException {
-        List<ReceiveStore> copies = new ArrayList<>();
+        List<IncomingFile> copies = new ArrayList<>();
         for (int number = 0; number < CopyName.COPIES_MAX; number++) {
             copies.add(open(directory, HEADER));
         }
@@ -346,7 +346,7 @@ class ResumeFileTest {
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IN_USE))
                 .hasMessageContaining("directory of its own");
-        for (ReceiveStore copy : copies) {
+        for (IncomingFile copy : copies) {
             copy.discard();
         }
         assertThat(directory).isEmptyDirectory();
@@ -355,12 +355,12 @@ class ResumeFileTest {
     @Test
     void aFinishedCopyThatIsStillReadLeavesItsNameToTheNext() throws IOException {
         TransferHeader small = header("small", 1, CHUNK_BYTES, 1);
-        ReceiveStore finished = open(before, small);
+        IncomingFile finished = open(before, small);
         finished.write(0, Unpooled.wrappedBuffer(new byte[1]));
-        finished.finish(FileTraits.UNKNOWN, Naming.UNHEARD);
-        ReceiveStore next = open(before, small);
+        finished.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        IncomingFile next = open(before, small);
         finished.close();
-        ReceiveStore third = open(before, small);
+        IncomingFile third = open(before, small);
         assertThat(CopyName.of(before, small, 0).part()).as("that of the next").exists();
         assertThat(CopyName.of(before, small, 1).part()).as("that of the third").exists();
         next.discard();
@@ -386,7 +386,7 @@ class ResumeFileTest {
             claims.claim(index, () -> new byte[huge.pageBytes(page)]);
         }
         claims.close();
-        ReceiveStore store = open(directory, huge);
+        IncomingFile store = open(directory, huge);
         assertThat(store.earlier().orElseThrow().claimed().cardinality()).isEqualTo((int) (chunks / 2));
         store.discard();
     }
@@ -394,7 +394,7 @@ class ResumeFileTest {
     @Test
     void theLongestNameHasRoomForBothFiles() throws IOException {
         TransferHeader longest = header("ä".repeat(127) + "x", HEADER.fileBytes(), CHUNK_BYTES, 1);
-        ReceiveStore store = open(before, longest);
+        IncomingFile store = open(before, longest);
         write(store, 0);
         store.keep();
         assertThat(files(before)).hasSize(2);
@@ -409,14 +409,14 @@ class ResumeFileTest {
                 HEADER.source(),
                 "stream",
                 most,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 CHUNK_BYTES,
                 1,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(most));
-        ReceiveStore store = open(before, stream);
+        IncomingFile store = open(before, stream);
         Path state = CopyName.of(before, stream, 0).state();
         assertThat(state).hasSize(IDENTITY_BYTES);
         for (int index : new int[] {0, 1, 3}) {
@@ -426,13 +426,13 @@ class ResumeFileTest {
         assertThat(state).hasSize(IDENTITY_BYTES + 4 * 65);
         store.keep();
 
-        ReceiveStore again = open(before, stream);
-        EarlierCopy earlier = again.earlier().orElseThrow();
+        IncomingFile again = open(before, stream);
+        PartialCopy earlier = again.earlier().orElseThrow();
         assertThat(earlier.claimed().stream()).containsExactly(0, 1, 3);
         assertThat(earlier.pages()).containsOnlyKeys(0, 1, 3);
         assertThat(earlier.pages().get(3)).isEqualTo(streamPage(3));
         again.endsAt(3L * CHUNK_BYTES + 5);
-        again.finish(FileTraits.UNKNOWN, Naming.UNHEARD);
+        again.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
         again.close();
         assertThat(before.resolve("stream")).hasSize(3L * CHUNK_BYTES + 5);
         assertThat(state).doesNotExist();
@@ -445,22 +445,22 @@ class ResumeFileTest {
     }
 
     private void assertBeginsAnew(TransferHeader header) throws IOException {
-        ReceiveStore store = open(directory, header);
+        IncomingFile store = open(directory, header);
         assertThat(store.earlier()).isEmpty();
         assertThat(part()).isEmptyFile();
         store.write(2L * header.chunkBytes(), Unpooled.wrappedBuffer(new byte[header.chunkBytes()]));
         store.claim(2, () -> new byte[header.pageBytes(0)]);
         store.keep();
-        ReceiveStore again = open(directory, header);
+        IncomingFile again = open(directory, header);
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(2);
         again.close();
     }
 
-    private static ReceiveStore open(Path into, TransferHeader header) throws StoreException {
-        return ReceiveStore.resume(into, header, Directories.NONE, FileOpener.SYSTEM);
+    private static IncomingFile open(Path into, TransferHeader header) throws StoreException {
+        return IncomingFile.resume(into, header, DirectoryStore.NONE, FileOpener.SYSTEM);
     }
 
-    private static void write(ReceiveStore store, int index) throws StoreException {
+    private static void write(IncomingFile store, int index) throws StoreException {
         store.write((long) index * CHUNK_BYTES, chunk(index));
         store.claim(index, () -> page(index / TransferHeader.CHUNKS_PER_PAGE_MAX));
     }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.coordinator.DirectorySettings;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Member;
@@ -16,7 +16,7 @@ public final class Fixtures {
 
     private static final Section DEFAULTS = Section.at(ConfigFactory.load(), "banyan.bulk");
     private static final TransferSettings SETTINGS = TransferSettings.from(DEFAULTS);
-    private static final DirectorySettings DIRECTORY_SETTINGS = DirectorySettings.from(DEFAULTS);
+    private static final CoordinatorSettings DIRECTORY_SETTINGS = CoordinatorSettings.from(DEFAULTS);
 
     private Fixtures() {}
 
@@ -24,7 +24,7 @@ public final class Fixtures {
         return SETTINGS;
     }
 
-    public static DirectorySettings directorySettings() {
+    public static CoordinatorSettings directorySettings() {
         return DIRECTORY_SETTINGS;
     }
 
@@ -50,7 +50,7 @@ public final class Fixtures {
                 source,
                 "data.bin",
                 fileBytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 CHUNK,
                 stripes);
     }

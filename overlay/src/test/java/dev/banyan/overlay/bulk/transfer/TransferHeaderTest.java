@@ -16,7 +16,7 @@ class TransferHeaderTest {
     private static final TransferId ID = new TransferId("s", 1, 1);
 
     private static TransferHeader of(String name, long bytes, int chunk) {
-        return new TransferHeader(ID, SOURCE, name, bytes, FileTraits.UNKNOWN, chunk, 1);
+        return new TransferHeader(ID, SOURCE, name, bytes, FileMetadata.UNKNOWN, chunk, 1);
     }
 
     @Test
@@ -45,7 +45,7 @@ class TransferHeaderTest {
     private static TransferHeader sentAs(long number, String... takers) {
         TransferId id = new TransferId(ID.source(), ID.incarnation(), number);
         return new TransferHeader(
-                id, SOURCE, "f", 1, FileTraits.UNKNOWN, 16384, 1, Optional.of(new Takers(List.of(takers))));
+                id, SOURCE, "f", 1, FileMetadata.UNKNOWN, 16384, 1, Optional.of(new RecipientSet(List.of(takers))));
     }
 
     @Test
@@ -107,14 +107,14 @@ class TransferHeaderTest {
     @ValueSource(ints = {-2, 01000, 04755, Integer.MAX_VALUE})
     void refusesAModeThatIsNoneOrWouldRaiseRights(int mode) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new FileTraits(mode, 0))
+                .isThrownBy(() -> new FileMetadata(mode, 0))
                 .withMessageContaining("was 0" + Integer.toOctalString(mode));
     }
 
     @Test
     void refusesASourceThatIsNotTheIds() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TransferHeader(ID, Fixtures.node("x"), "f", 1, FileTraits.UNKNOWN, 16384, 1))
+                .isThrownBy(() -> new TransferHeader(ID, Fixtures.node("x"), "f", 1, FileMetadata.UNKNOWN, 16384, 1))
                 .withMessageContaining("claims the source x");
     }
 

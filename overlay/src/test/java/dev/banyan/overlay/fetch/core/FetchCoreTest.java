@@ -2,9 +2,9 @@ package dev.banyan.overlay.fetch.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.coordinator.DirectoryEffect;
-import dev.banyan.overlay.bulk.coordinator.EndCause;
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferEndCause;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -31,7 +31,7 @@ class FetchCoreTest {
                 source,
                 "file",
                 bytes,
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
                 Optional.empty(),
@@ -63,12 +63,12 @@ class FetchCoreTest {
     @Test
     void onlyTheCauseCodeSaysThatAPeersContentIsWrong() {
         TransferHeader first = receiving();
-        assertThat(core.ended(0, first, new DirectoryEffect.End(first.id(), "what came has the digest x", false)))
+        assertThat(core.ended(0, first, new CoordinatorEffect.End(first.id(), "what came has the digest x", false)))
                 .isEmpty();
 
         TransferHeader second = receiving();
-        DirectoryEffect.End coded =
-                new DirectoryEffect.End(second.id(), "any text", false, Optional.of(EndCause.WRONG_CONTENT));
+        CoordinatorEffect.End coded =
+                new CoordinatorEffect.End(second.id(), "any text", false, Optional.of(TransferEndCause.WRONG_CONTENT));
         assertThat(fallback(core.ended(0, second, coded))).contains(Fallback.RETRY_ONCE);
     }
 
@@ -107,7 +107,7 @@ class FetchCoreTest {
     @Test
     void aDownloadThatAnotherMemberTakesOverStopsWithoutFailingItsClients() {
         TransferHeader own = downloading();
-        assertThat(core.ended(0, own, new DirectoryEffect.End(own.id(), "superseded", true)))
+        assertThat(core.ended(0, own, new CoordinatorEffect.End(own.id(), "superseded", true)))
                 .containsExactly(new FetchEffect.StopDownload(KEY));
         assertThat(core.downloadFailed(0, own, DownloadFailure.OUTAGE, "late")).isEmpty();
         assertThat(core.stateChanged(own, new MemberState.Failed("late"))).isEmpty();

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release.core;
 
-import dev.banyan.overlay.bulk.transfer.FileTraits;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
-import dev.banyan.overlay.bulk.transfer.Takers;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
@@ -198,7 +198,7 @@ final class ReleaseSimulation {
         nodes.stream().filter(node -> node.up).forEach(node -> answers.put(node.name, node.history));
         RollbackPlan plan;
         try {
-            plan = RollbackPlan.of("app", new Survey(answers, List.of()), selection, digits);
+            plan = RollbackPlan.of("app", new VersionSurvey(answers, List.of()), selection, digits);
         } catch (RollbackRefusedException e) {
             return;
         }
@@ -233,10 +233,10 @@ final class ReleaseSimulation {
                 new NodeId(sender.name, sender.incarnation, "127.0.0.1:1"),
                 "app",
                 release.tableBytes(),
-                FileTraits.UNKNOWN,
+                FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
-                Optional.of(new Takers(selection)),
+                Optional.of(new RecipientSet(selection)),
                 Optional.empty(),
                 Optional.of(release.sentAt(sender.clock.next(nowMillis + sender.skewMillis))));
         Command command =

@@ -46,11 +46,11 @@ class RollbackPlanTest {
     }
 
     private RollbackPlan plan(String... selection) throws RollbackRefusedException {
-        return RollbackPlan.of("app", new Survey(members, older), List.of(selection), Optional.empty());
+        return RollbackPlan.of("app", new VersionSurvey(members, older), List.of(selection), Optional.empty());
     }
 
     private RollbackPlan planTo(String digits) throws RollbackRefusedException {
-        return RollbackPlan.of("app", new Survey(members, older), List.of(), Optional.of(digits));
+        return RollbackPlan.of("app", new VersionSurvey(members, older), List.of(), Optional.of(digits));
     }
 
     private void releaseACanary() {
@@ -119,7 +119,8 @@ class RollbackPlanTest {
         release(GOOD, List.of("a"));
         members.put("build", History.EMPTY);
 
-        RollbackPlan plan = RollbackPlan.of("app", new Survey(members, older), List.of("build"), Optional.of("bb"));
+        RollbackPlan plan =
+                RollbackPlan.of("app", new VersionSurvey(members, older), List.of("build"), Optional.of("bb"));
 
         assertThat(plan.offer().isOfferedTo("build", false)).isTrue();
         assertThat(plan.count("build", FAILED)).contains(FAILED);

@@ -1,0 +1,160 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.link.Frame;
+import dev.banyan.overlay.link.Link;
+import dev.banyan.overlay.link.LinkEnd;
+import dev.banyan.overlay.link.LinkListener;
+import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.Pacer;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One bulk link of one transfer, on the transfer's event loop: what a frame brings is taken up as a task of its own, never in the middle of
+ * an effect.
+ */
+final class BulkLinkPort implements LinkListener {
+    /** What a control frame that waits is counted as; about the memory it takes. */
+    private static final int CONTROL_COST_BYTES = 256;
+
+    private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
+
+    private final TransferRunner runner;
+    private final NodeId peer;
+    private final LinkRole role;
+    private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
+    private long inboxBytes;
+    private int number = -1;
+    private @Nullable Link link;
+
+    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role) {
+        this.runner = runner;
+        this.peer = peer;
+        this.role = role;
+    }
+
+    /** That of the transfer: what comes in and what goes out wake no second thread. */
+    @Override
+    public Optional<EventLoop> loop() {
+        return Optional.of(runner.loop());
+    }
+
+    @Override
+    public List<Pacer> pacers() {
+        return runner.pacers();
+    }
+
+    @Override
+    public void opened(Link opened) {
+        runner.execute(() -> runner.opened(this, opened));
+    }
+
+    @Override
+    public void received(Link from, Frame frame) {
+        if (!BulkCodec.knows(frame.type())) {
+            frame.release();
+            from.ignored();
+            return;
+        }
+        DecodedFrame incoming = runner.codec().decode(frame);
+        ByteBuf payload = frame.payload();
+        incoming.accept(new DecodedFrame.Visitor() {
+            @Override
+            public void control(DecodedFrame.Control control) {
+                payload.release();
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> runner.received(BulkLinkPort.this, control.frame()));
+            }
+
+            @Override
+            public void page(DecodedFrame.Page page) {
+                handOver(from, page.bytes(), payload, () -> runner.receivedPage(BulkLinkPort.this, page, payload));
+            }
+
+            @Override
+            public void chunk(DecodedFrame.Chunk chunk) {
+                handOver(from, chunk.bytes(), payload, () -> runner.receivedChunk(BulkLinkPort.this, chunk, payload));
+            }
+
+            @Override
+            public void malformed(DecodedFrame.Malformed malformed) {
+                payload.release();
+                refuse(from, malformed.reason());
+            }
+        });
+    }
+
+    private void handOver(Link from, int costBytes, ByteBuf payload, Runnable task) {
+        long waiting = inboxBytes + costBytes;
+        if (waiting > runner.inboxLimitBytes()) {
+            payload.release();
+            refuse(from, waiting + " bytes wait to be looked at, more than any grant allows");
+            return;
+        }
+        inboxBytes = waiting;
+        runner.execute(() -> {
+            inboxBytes -= costBytes;
+            task.run();
+        });
+    }
+
+    private void refuse(Link from, String reason) {
+        runner.execute(runner::countMalformed);
+        from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + runner.header().id() + ": " + reason);
+    }
+
+    @Override
+    public void drained(Link from) {
+        runner.execute(() -> runner.drained(this));
+    }
+
+    @Override
+    public void suspected(Link from) {
+        runner.execute(() -> runner.suspected(this, true));
+    }
+
+    @Override
+    public void recovered(Link from) {
+        runner.execute(() -> runner.suspected(this, false));
+    }
+
+    @Override
+    public void closed(LinkEnd end) {
+        runner.execute(() -> runner.closed(this, end));
+    }
+
+    NodeId peer() {
+        return peer;
+    }
+
+    LinkRole role() {
+        return role;
+    }
+
+    /** The link's number in the core; -1 before it opened. */
+    int number() {
+        return number;
+    }
+
+    @Nullable
+    Link link() {
+        return link;
+    }
+
+    void open(int newNumber, Link opened) {
+        number = newNumber;
+        link = opened;
+    }
+
+    /** Chunks that wait for the link to become writable or for the disk, in order; as many as the core hands out. */
+    Deque<ChunkSender.Outgoing> outbox() {
+        return outbox;
+    }
+}

@@ -1,0 +1,203 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.PartialCopy;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Content that this node fetches from outside the group, while others take it already. It is written from its begin to its end; what an
+ * earlier fetch or transfer has left of it need not come again.
+ *
+ * <p>Where the key of the content is its SHA-256 ({@value Digests#KEY} and 64 hexadecimal digits), the last chunk goes out only if that is
+ * right.
+ *
+ * <p>Blocking; one thread at a time.
+ */
+public final class DownloadWriter {
+    /** Hears how the copy grows, on the thread that writes it. */
+    interface Listener {
+        /** A chunk is there, with the digests of its page. */
+        void chunk(int index, byte[] digests);
+
+        /** All of it is durable, and has its name. */
+        void finished();
+
+        /**
+         * There will be no more.
+         *
+         * @param keepsCopy whether a later download may continue the partial copy
+         */
+        void failed(String reason, boolean keepsCopy);
+    }
+
+    private final TransferHeader header;
+    private final TransferFile file;
+    private final ByteBufAllocator allocator;
+    private final Listener listener;
+    private final @Nullable MessageDigest content;
+    private final MessageDigest chunk = Digests.sha256();
+    private final MessageDigest all = Digests.sha256();
+    private final ContentSink sink;
+    /** Other threads read those of the chunks that the sink was told of. */
+    private final byte[][] chunkDigests;
+
+    private final VerifiedFile verified;
+    private long position;
+    private boolean wrong;
+
+    DownloadWriter(
+            TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
+        this.header = header;
+        this.file = file;
+        this.allocator = allocator;
+        this.listener = listener;
+        this.content = key().startsWith(Digests.KEY) ? Digests.sha256() : null;
+        this.sink = sink;
+        this.chunkDigests = new byte[header.chunkCount()][];
+        this.verified = file.verified(index -> chunkDigests[index]);
+    }
+
+    /** Whether the content has another digest than its key. Nothing of it is kept then. */
+    public boolean isWrong() {
+        return wrong;
+    }
+
+    private String key() {
+        return header.origin().orElseThrow().key();
+    }
+
+    /** The header of the transfer that brings it to others. */
+    public TransferHeader header() {
+        return header;
+    }
+
+    /**
+     * Checks what there is of the content. To be called first.
+     *
+     * @return how many bytes need not be fetched
+     * @throws StoreException with the reason why this node cannot have the content
+     */
+    public long resume() throws StoreException {
+        PartialCopy earlier = file.open().earlier().orElse(null);
+        if (earlier != null) {
+            int index = 0;
+            while (index < header.chunkCount() && takeUp(index, earlier)) {
+                index++;
+            }
+        }
+        finishIfWhole();
+        return position;
+    }
+
+    private boolean takeUp(int index, PartialCopy earlier) throws StoreException {
+        byte[] digests = earlier.pages().get(index);
+        if (digests == null || !earlier.claimed().get(index)) {
+            return false;
+        }
+        int length = header.chunkLength(index);
+        ByteBuf bytes = allocator.buffer(length, length);
+        try {
+            file.open().read(header.chunkOffset(index), length, bytes);
+            byte[] digest = Digests.ofChunk(bytes);
+            boolean right = Arrays.equals(digest, 0, digest.length, digests, 0, digest.length);
+            if (right) {
+                byte[] array = new byte[length];
+                bytes.getBytes(0, array);
+                digest(array, 0, length);
+            }
+            return right;
+        } finally {
+            bytes.release();
+        }
+    }
+
+    /**
+     * Adds what has come.
+     *
+     * @throws StoreException with the reason if it cannot be written, is more than was announced or has another digest than its key
+     */
+    public void append(byte[] bytes, int length) throws StoreException {
+        if (length > header.fileBytes() - position) {
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "more came than the " + header.fileBytes() + " bytes that were announced");
+        }
+        IncomingFile store = file.open();
+        int done = 0;
+        while (done < length) {
+            int part = (int) Math.min(length - done, header.chunkBytes() - position % header.chunkBytes());
+            store.write(position, Unpooled.wrappedBuffer(bytes, done, part));
+            digest(bytes, done, part);
+            done += part;
+        }
+        finishIfWhole();
+    }
+
+    private void digest(byte[] bytes, int from, int length) throws StoreException {
+        chunk.update(bytes, from, length);
+        if (content != null) {
+            content.update(bytes, from, length);
+        }
+        position += length;
+        boolean ended = position % header.chunkBytes() == 0 || position == header.fileBytes();
+        if (ended) {
+            chunkEnded((int) ((position - 1) / header.chunkBytes()));
+        }
+    }
+
+    private void chunkEnded(int index) throws StoreException {
+        byte[] digest = chunk.digest();
+        all.update(digest);
+        chunkDigests[index] = digest;
+        byte[] digests = digest;
+        if (index == header.chunkCount() - 1) {
+            requireRightContent();
+            digests = Arrays.copyOf(digest, 2 * digest.length);
+            System.arraycopy(all.digest(), 0, digests, digest.length, digest.length);
+        }
+        byte[] page = digests;
+        file.open().claim(index, () -> page);
+        listener.chunk(index, page);
+    }
+
+    private void requireRightContent() throws StoreException {
+        if (content == null) {
+            return;
+        }
+        try {
+            Digests.requireKey(key(), content);
+        } catch (StoreException e) {
+            wrong = true;
+            file.forget();
+            throw e;
+        }
+    }
+
+    private void finishIfWhole() throws StoreException {
+        if (position < header.fileBytes()) {
+            sink.readable(verified, position - position % header.chunkBytes());
+            return;
+        }
+        if (position == 0) {
+            requireRightContent();
+        }
+        sink.complete(verified, true);
+        file.finish(CommitListener.UNHEARD);
+        listener.finished();
+    }
+
+    /** There will be no more: others go on from what they have. */
+    public void fail(String reason) {
+        listener.failed(reason, !wrong);
+    }
+}

@@ -1,0 +1,146 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.delta.ChunkSearch;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out how much this node would have to get of a file, as it does before it takes one: compares what has the name now with the digests, in its place
+ * and then at any offset. Writes nothing. Blocking; one thread of the disk pool at a time.
+ */
+final class DryRunComparison {
+    private static final long PIECE_BYTES = 1 << 20;
+
+    private final TransferHeader header;
+    private final Path directory;
+    private final Pages pages;
+    private final @Nullable SourceContent former;
+    private final BitSet lacking = new BitSet();
+    private int next;
+    private @Nullable ChunkSearch search;
+
+    private DryRunComparison(TransferHeader header, Path directory, Pages pages, @Nullable SourceContent former) {
+        this.header = header;
+        this.directory = directory;
+        this.pages = pages;
+        this.former = former;
+        lacking.set(0, header.chunkCount());
+    }
+
+    /**
+     * Opens what has the name, if anything has.
+     *
+     * @param header of what would be sent
+     * @param pages all of them, for this alone
+     * @throws StoreException with the reason why this node could not have the file
+     */
+    static DryRunComparison of(TransferHeader header, Path directory, DirectoryStore directories, Pages pages)
+            throws StoreException {
+        Path target = IncomingFile.requirePlace(directory, header, directories);
+        try {
+            SourceContent former = header.release().isPresent()
+                    ? directories.former(target).orElse(null)
+                    : Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+                            ? SourceFile.open(target, FileOpener.SYSTEM)
+                            : null;
+            return new DryRunComparison(header, directory, pages, former);
+        } catch (IOException e) {
+            throw StoreException.of("look at", target, e);
+        }
+    }
+
+    /** Compares the next piece. @return whether there is more */
+    boolean compareNext() throws StoreException {
+        SourceContent content = former;
+        if (content == null || lacking.isEmpty()) {
+            return false;
+        }
+        if (next < header.chunkCount()) {
+            comparePiece(content);
+            return true;
+        }
+        ChunkSearch present = search;
+        if (present == null) {
+            present = PreviousVersion.searchFor(lacking, header, pages, content.sizeBytes());
+            search = present;
+        }
+        boolean more = present.next(
+                (position, into, from, length) -> content.read(
+                        position,
+                        length,
+                        Unpooled.wrappedBuffer(into, from, length).clear()),
+                new ChunkSearch.Hit<StoreException>() {
+                    @Override
+                    public boolean isRight(int chunk, byte[] bytes, int from, int length) {
+                        boolean right = pages.isRight(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                        lacking.set(chunk, !right);
+                        return right;
+                    }
+
+                    @Override
+                    public void alike(int right, int other) {
+                        lacking.clear(other);
+                    }
+                });
+        boolean foundNone = lacking.cardinality() == header.chunkCount();
+        if (more && !(foundNone && PreviousVersion.isInVain(present.searchedBytes(), content.sizeBytes()))) {
+            return true;
+        }
+        compareEnd(content);
+        return false;
+    }
+
+    /** The last chunk, which may be shorter than others, is mostly the end of the former version. */
+    private void compareEnd(SourceContent content) throws StoreException {
+        int last = header.chunkCount() - 1;
+        int length = header.chunkLength(last);
+        if (lacking.get(last) && length <= content.sizeBytes()) {
+            ByteBuf chunk = Unpooled.buffer(length, length);
+            content.read(content.sizeBytes() - length, length, chunk);
+            lacking.set(last, !pages.isRight(last, chunk));
+        }
+    }
+
+    private void comparePiece(SourceContent content) throws StoreException {
+        ByteBuf chunk = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
+        for (long done = 0; done < PIECE_BYTES && next < header.chunkCount(); next++) {
+            int length = header.chunkLength(next);
+            if (header.chunkOffset(next) + length > content.sizeBytes()) {
+                next = header.chunkCount();
+                return;
+            }
+            content.read(header.chunkOffset(next), length, chunk.clear());
+            lacking.set(next, !pages.isRight(next, chunk));
+            done += length;
+        }
+    }
+
+    /**
+     * Closes what was compared.
+     *
+     * @return how many bytes this node would have to get
+     * @throws StoreException if there is no room for the file
+     */
+    long close() throws StoreException {
+        if (former != null) {
+            former.close();
+        }
+        if (!lacking.isEmpty()) {
+            IncomingFile.checkSpace(directory, header.fileName(), header.fileBytes());
+        }
+        return lacking.stream().mapToLong(header::chunkLength).sum();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.Bitmap;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A transfer in which no chunk is sent: gets all pages of digests, passes them on as in any transfer, and tells how much this node would lack. Used on
+ * the transfer's event loop only.
+ */
+final class DryRunReceiver {
+    private final TransferHeader header;
+    private final Path directory;
+    private final DirectoryStore directories;
+    private final DiskQueue disk;
+    private final Pages pages;
+    private final Consumer<TransferCore.Call> calls;
+    private final Consumer<MemberState> told;
+    private boolean comparing;
+    private boolean cancelled;
+
+    /** @param told hears the result */
+    DryRunReceiver(
+            TransferHeader header,
+            Path directory,
+            DirectoryStore directories,
+            DiskQueue disk,
+            Pages pages,
+            Consumer<TransferCore.Call> calls,
+            Consumer<MemberState> told) {
+        this.header = header;
+        this.directory = directory;
+        this.directories = directories;
+        this.disk = disk;
+        this.pages = pages;
+        this.calls = calls;
+        this.told = told;
+    }
+
+    void begin() {
+        // Any of them may be here, so nobody is asked for one.
+        calls.accept((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
+        calls.accept((core, now) -> core.pagesWanted(now, header.pageCount()));
+        calls.accept(
+                (core, now) -> core.recovered(now, Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+        pageCame();
+    }
+
+    /** A page has come and is held. */
+    void pageCame() {
+        if (!comparing && pages.areAllHeld()) {
+            comparing = true;
+            Pages held = pages.snapshot();
+            disk.run(
+                    () -> DryRunComparison.of(header.rehearsed(), directory, directories, held),
+                    this::compare,
+                    this::failed);
+        }
+    }
+
+    private void compare(DryRunComparison copy) {
+        disk.run(
+                copy::compareNext,
+                more -> {
+                    if (more && !cancelled) {
+                        compare(copy);
+                    } else {
+                        disk.run(copy::close, this::tell, this::failed);
+                    }
+                },
+                failure -> disk.run(copy::close, bytes -> failed(failure), again -> failed(failure)));
+    }
+
+    private void tell(long lackingBytes) {
+        if (!cancelled) {
+            told.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes)));
+        }
+    }
+
+    private void failed(StoreException failure) {
+        if (!cancelled) {
+            told.accept(new MemberState.Failed(String.valueOf(failure.getMessage())));
+        }
+    }
+
+    /** Compares nothing more and tells nothing. */
+    void cancel() {
+        cancelled = true;
+    }
+}

@@ -1,0 +1,195 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.link.Link;
+import dev.banyan.overlay.link.LinkReason;
+import io.netty.buffer.ByteBuf;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out what the core of one transfer decides. Used on the transfer's event loop only. */
+final class TransferEffectRunner implements TransferEffect.Visitor {
+    private final TransferRunner runner;
+    private final TransferRunner.Wiring wiring;
+    private final Map<Integer, BulkLinkPort> ports;
+    private final TransferFile file;
+    private final DiskQueue disk;
+    private final Pages pages;
+    private final ChunkIntake intake;
+    private final Recovery recovery;
+    private final ChunkSender sender;
+    private final AwaitedPages awaited;
+
+    TransferEffectRunner(
+            TransferRunner runner,
+            TransferRunner.Wiring wiring,
+            Map<Integer, BulkLinkPort> ports,
+            TransferFile file,
+            DiskQueue disk,
+            Pages pages,
+            ChunkIntake intake,
+            Recovery recovery,
+            ChunkSender sender,
+            AwaitedPages awaited) {
+        this.runner = runner;
+        this.wiring = wiring;
+        this.ports = ports;
+        this.file = file;
+        this.disk = disk;
+        this.pages = pages;
+        this.intake = intake;
+        this.recovery = recovery;
+        this.sender = sender;
+        this.awaited = awaited;
+    }
+
+    @Override
+    public void sendFrame(TransferEffect.SendFrame effect) {
+        Link link = linkOf(effect.link());
+        if (link != null) {
+            send(
+                    link,
+                    BulkCodec.typeOf(effect.frame()),
+                    BulkCodec.encode(effect.frame(), link.version(), wiring.allocator()));
+        }
+    }
+
+    @Override
+    public void sendPage(TransferEffect.SendPage effect) {
+        Link link = linkOf(effect.link());
+        if (link != null) {
+            send(link, BulkCodec.PAGE, pages.payload(effect.page()));
+        }
+    }
+
+    private @Nullable Link linkOf(int number) {
+        BulkLinkPort port = ports.get(number);
+        return port == null ? null : port.link();
+    }
+
+    private static void send(Link link, int type, ByteBuf payload) {
+        try {
+            link.send(type, payload);
+        } finally {
+            payload.release();
+        }
+    }
+
+    @Override
+    public void sendChunk(TransferEffect.SendChunk effect) {
+        BulkLinkPort port = ports.get(effect.link());
+        if (port != null) {
+            sender.send(port, effect.index());
+        }
+    }
+
+    @Override
+    public void verify(TransferEffect.Verify effect) {
+        intake.verify(effect.index(), effect.handle(), effect.store());
+    }
+
+    @Override
+    public void forget(TransferEffect.Forget effect) {
+        intake.forget(effect.index());
+    }
+
+    @Override
+    public void keepPage(TransferEffect.KeepPage effect) {
+        intake.keepPage(effect.page(), effect.handle());
+        runner.pageCame(effect.page());
+    }
+
+    @Override
+    public void drop(TransferEffect.Drop effect) {
+        intake.drop(effect.handle());
+    }
+
+    @Override
+    public void makePage(TransferEffect.MakePage effect) {
+        int page = effect.page();
+        if (file.grows()) {
+            awaited.await(page);
+            return;
+        }
+        disk.run(
+                () -> pages.build(page, file.fingerprints(page)),
+                frame -> {
+                    pages.keep(page, frame);
+                    runner.handle((core, now) -> core.pageReady(now, page));
+                },
+                e -> runner.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
+    }
+
+    @Override
+    public void finish(TransferEffect.Finish effect) {
+        recovery.whenInPlace(() -> disk.run(
+                () -> {
+                    file.check(pages);
+                    wiring.listener().sink().complete(runner.verified(), false);
+                    file.finish(wiring.listener()::naming);
+                    return true;
+                },
+                done -> runner.handle(TransferCore::finished),
+                e -> runner.handle((core, now) -> core.finishFailed(now, String.valueOf(e.getMessage())))));
+    }
+
+    @Override
+    public void abandonFile(TransferEffect.AbandonFile effect) {
+        intake.abandon();
+        recovery.abandon();
+        runner.closeFile();
+    }
+
+    @Override
+    public void streamEnds(TransferEffect.StreamEnds effect) {
+        TransferHeader exact = runner.header();
+        file.endsAt(exact);
+        pages.endsAt(exact, effect.end());
+        recovery.endsAt(exact);
+        runner.publish();
+        wiring.listener().streamEnded();
+    }
+
+    @Override
+    public void closeLink(TransferEffect.CloseLink effect) {
+        BulkLinkPort port = ports.remove(effect.link());
+        Link link = port == null ? null : port.link();
+        if (port == null || link == null) {
+            return;
+        }
+        sender.dropAll(port);
+        switch (effect.cause()) {
+            case TRANSFER_OVER, TOO_MANY_LINKS -> link.close(effect.reason());
+            case PROTOCOL_ERROR, BAD_CHUNKS -> link.fail(LinkReason.MALFORMED_FRAME, effect.reason());
+        }
+    }
+
+    @Override
+    public void linkDone(TransferEffect.LinkDone effect) {
+        BulkLinkPort port = ports.get(effect.link());
+        if (port != null) {
+            wiring.listener().linkDone(port.peer());
+        }
+    }
+
+    @Override
+    public void linksWanted(TransferEffect.LinksWanted effect) {
+        wiring.listener().linksWanted();
+    }
+
+    @Override
+    public void measured(TransferEffect.Measured effect) {
+        wiring.listener().measured(effect.rate());
+    }
+
+    @Override
+    public void progressed(TransferEffect.Progressed effect) {
+        if (effect.state().isFinal()) {
+            // Before the news itself: whoever hears of it looks at the figures.
+            runner.publish();
+        }
+        wiring.listener().stateChanged(effect.state());
+    }
+}

@@ -1,0 +1,359 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets one member fetch what many want from outside the group. A member that wants content, and knows of no fetch of it that brings
+ * something, claims it. The claim goes up the tree, whose root grants it to one member; that member announces the content, and the others
+ * take it from the group. Each member passes on the first claim for a key alone, so that the root is not flooded.
+ *
+ * <p>A fetch that is not whole and of which nothing is heard for {@link #STALL} is over: the next one that claims gets the grant, and goes
+ * on from what it has. A member that has lost its parent decides for those below it. It waits a little first, and so does a new root:
+ * members that fetch say so again meanwhile.
+ *
+ * <p>On busy machines a tree falls apart for seconds, and news of a fetch does not get through. A second fetch would end the first one and add
+ * to the load. So a member waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
+ */
+final class FetchLeases {
+    /**
+     * How long nothing may come of a fetch. A member that has died is gone from the roster long before. This is for one that stands still, and
+     * on a busy machine members say nothing for seconds: a second fetch would make that worse.
+     */
+    static final Duration STALL = Duration.ofSeconds(6);
+    /** A member claims content of which nothing has come for this time. The root grants it that soon only if the fetcher has died. */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** How often claims, and news of a fetch, are repeated. */
+    private static final Duration REPEAT = Duration.ofMillis(250);
+    /** How long a member must have been without a parent before it decides: most find another one sooner. */
+    private static final Duration WITHOUT_PARENT = Duration.ofSeconds(2);
+    /**
+     * How long a member gets nothing of content that another one has whole before it may fetch it too. Narrow links leave members without
+     * bytes for seconds, and another fetch takes everybody's links away.
+     */
+    private static final Duration SLOW_GROUP = Duration.ofSeconds(14);
+    /** The longest that a root takes silence for an effect of repairs to its tree. In a large group some part is always being repaired. */
+    private static final Duration REPAIRS_MAX = Duration.ofSeconds(20);
+
+    /** How long a fetch is remembered of which nothing is heard. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    /** Most keys for which claims are passed on, and most fetches that are remembered. */
+    private static final int KEYS_MAX = 1000;
+
+    private static final long NEVER_YET = Long.MIN_VALUE / 2;
+
+    /** What clients of this node wait for. */
+    private static final class Want {
+        /** When something of it came last; at first when somebody began to wait. */
+        long heardNanos;
+        /** When this node last claimed it, or told that it fetches it. */
+        long saidNanos = NEVER_YET;
+        /** The number under which this node fetches it; 0 if it does not. */
+        long grant;
+        /** The last such number, after which nothing came of the fetch. */
+        long lastGrant;
+        /** Whether this node may fetch it, if the group wants that. */
+        boolean mayFetch;
+        /** Whether it brings it to other members then. */
+        boolean preloads;
+
+        Want(long nowNanos) {
+            heardNanos = nowNanos;
+        }
+    }
+
+    /**
+     * @param via the child that has told the claim; null for one of this node
+     * @param sinceNanos when the member first claimed what it still claims
+     */
+    private record Claim(NodeId member, @Nullable NodeId via, long sinceNanos, long heardNanos) {}
+
+    private record Fetch(NodeId member, long grant, boolean whole, long heardNanos) {}
+
+    private final Neighbourhood neighbourhood;
+    private final TransferRegistry transfers;
+    private final Lifecycle lifecycle;
+    private final Planning planning;
+    private final MemberTracker roster;
+    private final Consumer<CoordinatorEffect> effects;
+    private final CacheLookup keepers;
+    /** How long a member without a parent waits for a way back, if most of the group is not below it. */
+    private final long cutOffNanos;
+
+    private final TreeMap<String, Want> wants = new TreeMap<>();
+    private final TreeMap<String, Claim> claims = new TreeMap<>();
+    private final TreeMap<String, Fetch> fetches = new TreeMap<>();
+    /** Since when this node has no parent; never while it has one. */
+    private long topSinceNanos = TreeProtocol.NEVER;
+
+    FetchLeases(
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            TransferRegistry transfers,
+            Lifecycle lifecycle,
+            Planning planning,
+            MemberTracker roster,
+            Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.transfers = transfers;
+        this.lifecycle = lifecycle;
+        this.planning = planning;
+        this.roster = roster;
+        this.effects = effects;
+        this.keepers = new CacheLookup(neighbourhood, effects);
+        this.cutOffNanos = settings.lostPatience().toNanos();
+    }
+
+    // ---- what this node wants
+
+    /** Clients of this node wait for the content from now on. @param mayFetch whether this node may fetch it, if the group wants that */
+    void want(String key, boolean mayFetch, long nowNanos) {
+        wanted(key, nowNanos).mayFetch |= mayFetch;
+    }
+
+    private Want wanted(String key, long nowNanos) {
+        return wants.computeIfAbsent(OriginFetch.requireKey(key), wanted -> new Want(nowNanos));
+    }
+
+    /** As {@link #want}, of content that this node brings to other members if it fetches it. */
+    void preload(String key, long nowNanos) {
+        Want want = wanted(key, nowNanos);
+        want.mayFetch = true;
+        want.preloads = true;
+    }
+
+    /** Nobody here waits for it any more, or all of it is here. */
+    void forget(String key) {
+        wants.remove(key);
+    }
+
+    /** This node has fetched all of it, and gives it to the group from now on. */
+    void fetched(String key, long nowNanos) {
+        Want want = wants.remove(key);
+        if (want != null && want.grant > 0) {
+            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, true), nowNanos);
+        }
+    }
+
+    /** Something of it has come here, from the group or from outside, or its first byte is still waited for. */
+    void came(String key, long nowNanos) {
+        Want want = wants.get(key);
+        if (want != null) {
+            want.heardNanos = nowNanos;
+        }
+    }
+
+    void update(long nowNanos) {
+        if (neighbourhood.hasParent()) {
+            topSinceNanos = TreeProtocol.NEVER;
+        } else if (topSinceNanos == TreeProtocol.NEVER) {
+            topSinceNanos = nowNanos;
+        }
+        wants.forEach((key, want) -> update(key, want, nowNanos));
+        claims.values().removeIf(claim -> isStale(claim, nowNanos));
+        fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+    }
+
+    private void update(String key, Want want, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        boolean isOwn = offer != null && offer.isSource;
+        if (want.grant > 0 && !isOwn && isStalled(want, nowNanos)) {
+            // Its transfer was refused here, or has ended.
+            want.lastGrant = want.grant;
+            want.grant = 0;
+        }
+        if (want.grant > 0 && (offer == null || isOwn || grantOf(offer) < want.grant)) {
+            if (!isStalled(want, nowNanos) && isDue(want, nowNanos)) {
+                want.saidNanos = nowNanos;
+                progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
+            }
+            return;
+        }
+        want.grant = 0;
+        if (offer != null && !offer.takesPart) {
+            want.heardNanos = nowNanos;
+            lifecycle.take(offer);
+            planning.taken(offer);
+        }
+        if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
+            want.saidNanos = nowNanos;
+            long stalled = Math.max(want.lastGrant, offer == null ? 0 : grantOf(offer));
+            claimed(new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads), null, nowNanos);
+        }
+    }
+
+    private static boolean isStalled(Want want, long nowNanos) {
+        return nowNanos - want.heardNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
+    }
+
+    private static boolean isDue(Want want, long nowNanos) {
+        return nowNanos - want.saidNanos >= REPEAT.toNanos();
+    }
+
+    private static long grantOf(TransferRecord offer) {
+        return offer.header.origin().map(OriginFetch::grant).orElse(0L);
+    }
+
+    /** The highest number of a fetch of the content that is known here; 0 if there is none. */
+    long lastGrant(String key) {
+        TransferRecord offer = transfers.fetched(key);
+        Fetch fetch = fetches.get(key);
+        return Math.max(offer == null ? 0 : grantOf(offer), fetch == null ? 0 : fetch.grant());
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = TreeProtocol.NEVER;
+        for (Map.Entry<String, Want> entry : wants.entrySet()) {
+            Want want = entry.getValue();
+            boolean stalled = isStalled(want, nowNanos);
+            if (!want.mayFetch) {
+                continue;
+            }
+            if (want.grant == 0 && !stalled && transfers.fetched(entry.getKey()) != null) {
+                next = Math.min(next, want.heardNanos + QUIET.toNanos());
+            } else if (want.grant == 0 || !stalled || !isFetchedHere(entry.getKey())) {
+                next = Math.min(next, Math.max(nowNanos, want.saidNanos + REPEAT.toNanos()));
+            }
+        }
+        return next;
+    }
+
+    private boolean isFetchedHere(String key) {
+        TransferRecord offer = transfers.fetched(key);
+        return offer != null && offer.isSource;
+    }
+
+    // ---- what others claim
+
+    /** @param via the child that tells it; null for a claim of this node */
+    void claimed(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
+        Claim first = claims.get(claim.key());
+        boolean isRepeated = first != null && first.member().equals(claim.member());
+        boolean isStale = first == null || isStale(first, nowNanos);
+        boolean isFull = first == null && claims.size() >= KEYS_MAX;
+        if (isFull || !isRepeated && !isStale) {
+            return;
+        }
+        long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
+        claims.put(claim.key(), new Claim(claim.member(), via, since, nowNanos));
+        if (neighbourhood.hasParent()) {
+            neighbourhood.tellParent(claim);
+        } else if (mayDecide(nowNanos - topSinceNanos)) {
+            decide(claim, nowNanos - since, nowNanos);
+        }
+    }
+
+    /** @param topNanos how long this node has had no parent */
+    private boolean mayDecide(long topNanos) {
+        return topNanos >= WITHOUT_PARENT.toNanos() && (topNanos >= cutOffNanos || roster.hasHalfOfGroup());
+    }
+
+    /** Whether a wait is over that usually takes that long, and longer while the tree is being repaired. */
+    private boolean isOver(long waitedNanos, Duration usual, long nowNanos) {
+        boolean isSettled = nowNanos >= roster.repairedNanos() + STALL.toNanos();
+        return waitedNanos >= (isSettled ? usual : REPAIRS_MAX).toNanos();
+    }
+
+    private boolean isSilent(Fetch fetch, long nowNanos) {
+        return isOver(nowNanos - fetch.heardNanos(), STALL, nowNanos);
+    }
+
+    /** A member that still waits has claimed again by then. */
+    private static boolean isStale(Claim claim, long nowNanos) {
+        return nowNanos - claim.heardNanos() >= 3 * REPEAT.toNanos();
+    }
+
+    /** @param claimedNanos how long the member has claimed it */
+    private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+        String key = claim.key();
+        Fetch fetch = fetches.get(key);
+        if (fetch != null && fetch.member().equals(claim.member()) && fetch.grant() > claim.stalledGrant()) {
+            // It has not heard of its grant.
+            tellGranted(key, fetch, nowNanos);
+            return;
+        }
+        boolean goesOn = fetch != null && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+        if (goesOn || isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos)) {
+            return;
+        }
+        long last = Math.max(claim.stalledGrant(), fetch == null ? 0 : fetch.grant());
+        TransferRecord offer = transfers.fetched(key);
+        last = Math.max(last, offer == null ? 0 : grantOf(offer));
+        tellGranted(key, new Fetch(claim.member(), last + 1, false, nowNanos), nowNanos);
+        if (offer == null && !claim.preloads()) {
+            keepers.seek(key, null);
+        }
+    }
+
+    /** Somebody begins to fetch content that this node may keep. */
+    void sought(TransferMessage.ContentSought message, NodeId askedBy) {
+        keepers.seek(message.key(), askedBy);
+    }
+
+    /** A member keeps content that another one fetches. @param via the child that tells it; null if it is this node */
+    void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
+        Fetch fetch = fetches.get(message.key());
+        boolean decides = keepers.found(message, via, nowNanos);
+        if (decides && fetch != null && !fetch.whole() && !fetch.member().equals(message.member())) {
+            tellGranted(message.key(), new Fetch(message.member(), fetch.grant() + 1, false, nowNanos), nowNanos);
+        }
+    }
+
+    /** Whether the member is about to get it from the group, as far as is known here. */
+    private boolean isInGroup(String key, TransferMessage.ClaimFetch claim, @Nullable Fetch fetch, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        if (offer == null) {
+            return false;
+        }
+        if (grantOf(offer) > claim.stalledGrant()) {
+            return true;
+        }
+        boolean brokeOff = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
+        return !brokeOff && !roster.isStruck(offer.header.source());
+    }
+
+    private void tellGranted(String key, Fetch fetch, long nowNanos) {
+        fetches.put(key, new Fetch(fetch.member(), fetch.grant(), false, nowNanos));
+        granted(new TransferMessage.FetchGranted(key, fetch.member(), fetch.grant()), nowNanos);
+    }
+
+    /** A grant is on its way to the member that claimed. */
+    void granted(TransferMessage.FetchGranted message, long nowNanos) {
+        if (message.member().equals(neighbourhood.self)) {
+            Want want = wants.get(message.key());
+            boolean isNews = want != null && want.grant < message.grant();
+            if (want != null && isNews) {
+                want.grant = message.grant();
+                want.heardNanos = nowNanos;
+            }
+            if (isNews || want == null && keepers.isKeptHere(message.key())) {
+                effects.accept(new CoordinatorEffect.FetchOrigin(message.key(), message.grant()));
+            }
+            return;
+        }
+        Claim claim = claims.get(message.key());
+        NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
+        NodeId way = claimed != null ? claimed : keepers.wayTo(message.key(), message.member());
+        if (way != null) {
+            neighbourhood.tell(way, message);
+        }
+    }
+
+    /** A fetch goes on: whoever decides must know it. */
+    void progressed(TransferMessage.FetchProgressed message, long nowNanos) {
+        Fetch known = fetches.get(message.key());
+        boolean isNewest = known == null || message.grant() >= known.grant();
+        if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
+            fetches.put(message.key(), new Fetch(message.member(), message.grant(), message.whole(), nowNanos));
+        }
+        neighbourhood.tellParent(message);
+    }
+}

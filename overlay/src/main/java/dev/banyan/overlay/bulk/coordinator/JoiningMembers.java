@@ -1,0 +1,99 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * At the root: members of the group that are still on their way to its tree. While there are some, a file that all others have is not
+ * known to be with everybody.
+ */
+final class JoiningMembers {
+    /** How long a new root waits. Members that lost their parent with the old root need a third of a second in most cases. */
+    private static final Duration AFTER_CHANGE_OF_ROOT = Duration.ofSeconds(2);
+
+    private final long patienceNanos;
+    /** Transfers that began when this node was alone in its tree, and until when they wait for the others. */
+    private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
+
+    private List<NodeId> group = List.of();
+    private long rootUntilNanos;
+    /** The first member found missing, so that most looks end there. */
+    private @Nullable NodeId missing;
+
+    private boolean heldBack;
+
+    JoiningMembers(Duration patience) {
+        this.patienceNanos = patience.toNanos();
+    }
+
+    /** The group as the membership service sees it, dead members included that it has not noticed yet. */
+    void group(List<NodeId> members) {
+        group = members;
+        missing = null;
+    }
+
+    /** This node is the root from now on. */
+    void begin(long nowNanos) {
+        rootUntilNanos = nowNanos + Math.min(patienceNanos, AFTER_CHANGE_OF_ROOT.toNanos());
+    }
+
+    /**
+     * Whether a transfer has to wait for members that have not come.
+     *
+     * @param arrived members in the tree of this root
+     */
+    boolean areAwaited(TransferId id, Set<NodeId> arrived, long nowNanos) {
+        if (arrived.size() == 1 && group.size() > 1) {
+            return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + patienceNanos);
+        }
+        aloneUntilNanos.remove(id);
+        boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(arrived);
+        heldBack |= awaited;
+        return awaited;
+    }
+
+    /** @param arrived members in the tree of this root */
+    boolean haveHalfCome(Set<NodeId> arrived) {
+        return 2 * group.stream().filter(arrived::contains).count() >= group.size();
+    }
+
+    private boolean isAnyMissing(Set<NodeId> arrived) {
+        if (missing == null || arrived.contains(missing)) {
+            missing = null;
+            for (NodeId member : group) {
+                if (!arrived.contains(member)) {
+                    missing = member;
+                    break;
+                }
+            }
+        }
+        return missing != null;
+    }
+
+    /** When a transfer need not wait any longer, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = heldBack ? rootUntilNanos : TreeProtocol.NEVER;
+        for (long until : aloneUntilNanos.values()) {
+            next = Math.min(next, until);
+        }
+        return next;
+    }
+
+    /** All transfers have been looked at. */
+    void looked(long nowNanos) {
+        heldBack &= nowNanos < rootUntilNanos;
+        aloneUntilNanos.values().removeIf(until -> until <= nowNanos); // of transfers that have ended
+    }
+
+    /** Another node is the root. */
+    void clear() {
+        aloneUntilNanos.clear();
+        heldBack = false;
+    }
+}

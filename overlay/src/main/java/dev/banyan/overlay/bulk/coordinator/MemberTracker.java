@@ -1,0 +1,300 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of the group as its root knows them, and what all transfers hear of them from there: who is to get the file, who will
+ * not, and whether the source is still in the group. Only the root has one.
+ */
+final class MemberTracker {
+    private final RosterMember here;
+    private final CoordinatorSettings settings;
+    private final TransferRegistry transfers;
+    private final DisconnectedMembers lost;
+    private final JoiningMembers arrivals;
+    private final IncrementalWork work = new IncrementalWork();
+    private long nowNanos;
+    /** Not null at the root; this node included. Changes by {@link #work} alone, but for what is known of a member. */
+    private @Nullable TreeMap<NodeId, RosterMember> members;
+    /** Of {@link #members}, for plans; null until somebody needs it. */
+    private @Nullable SortedMap<NodeId, RosterMember> snapshot;
+    /** Whether all that the tree knew when this node became its root are among the members. */
+    private boolean whole;
+    /** When a member last found another way to this root. */
+    private long repairedNanos = Long.MIN_VALUE;
+
+    MemberTracker(Member self, CoordinatorSettings settings, TransferRegistry transfers) {
+        this.here = new RosterMember(self, Optional.empty());
+        this.settings = settings;
+        this.transfers = transfers;
+        this.lost = new DisconnectedMembers(settings.lostPatience().toNanos());
+        this.arrivals = new JoiningMembers(settings.lostPatience());
+    }
+
+    /** Whether this node is the root and knows all members. */
+    boolean isWhole() {
+        return whole;
+    }
+
+    /** All members as they are now, by the word of the root, which this node is; null if it is not, or has just become so. */
+    @Nullable
+    SortedMap<NodeId, RosterMember> members() {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all != null && whole && snapshot == null) {
+            snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
+        }
+        return snapshot;
+    }
+
+    /** Those of {@link #members} that are to get the file, and its source. */
+    @Nullable
+    SortedMap<NodeId, RosterMember> takersOf(TransferRecord share) {
+        SortedMap<NodeId, RosterMember> all = members();
+        if (all == null || share.header.isForAll()) {
+            return all;
+        }
+        TreeMap<NodeId, RosterMember> takers = new TreeMap<>(all);
+        takers.keySet().removeIf(member -> !share.isTakenBy(member));
+        return takers;
+    }
+
+    /** Members have asked for fetched content. */
+    void joined(TransferRecord share, List<NodeId> takers) {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            work.forEach(takers, member -> {
+                if (all.containsKey(member)) {
+                    tell(share, member, new MemberState.Waiting());
+                }
+            });
+            work.then(share.schedule::rosterChanged);
+        }
+    }
+
+    /** Whether the member has left the group or is dead, by the word of the root, which this node is. */
+    boolean isStruck(NodeId member) {
+        TreeMap<NodeId, RosterMember> all = members;
+        return all != null && whole && !all.containsKey(member);
+    }
+
+    /** Whether this node is a root, and half or more of those that the membership service names are in its tree. */
+    boolean hasHalfOfGroup() {
+        TreeMap<NodeId, RosterMember> all = members;
+        return all != null && arrivals.haveHalfCome(all.keySet());
+    }
+
+    /** When the tree of this root was last being repaired: now while a member has lost its way; {@link Long#MIN_VALUE} if it never was. */
+    long repairedNanos() {
+        return lost.isEmpty() ? repairedNanos : nowNanos;
+    }
+
+    /** The tree has told of members; the first time of all that it has. */
+    void attached(List<RosterMember> attached) {
+        TreeMap<NodeId, RosterMember> known = members;
+        TreeMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
+        if (known == null) {
+            members = all;
+            all.put(here.id(), here);
+            work.then(() -> arrivals.begin(nowNanos));
+        }
+        work.forEach(attached, member -> take(member, all));
+        if (known == null) {
+            transfers.all().forEach(share -> missOthersThan(all, share));
+        }
+        work.then(() -> {
+            whole = true;
+            changed(all);
+        });
+    }
+
+    private void take(RosterMember member, TreeMap<NodeId, RosterMember> all) {
+        RosterMember before = all.get(member.id());
+        if (before != null) {
+            repairedNanos = nowNanos;
+        }
+        if (before != null || all.size() < settings.membersMax()) {
+            all.put(member.id(), before == null ? member : member.movedFrom(before));
+        }
+        lost.remove(member.id());
+        tell(member.id(), new MemberState.Waiting());
+    }
+
+    /** Nobody else would say what became of those that the root before has lost. */
+    private void missOthersThan(TreeMap<NodeId, RosterMember> all, TransferRecord share) {
+        work.forEach(() -> share.results.open().iterator(), member -> {
+            if (!all.containsKey(member)) {
+                lost.lost(member, nowNanos);
+            }
+        });
+    }
+
+    /**
+     * A source has heard nothing of members for long. Of those that were lost together with the root before this one nobody else would say
+     * what became of them.
+     *
+     * @return whether this node is the one to know: the root
+     */
+    boolean missed(TransferRecord share, List<NodeId> silent) {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return false;
+        }
+        work.forEach(silent, member -> {
+            if (!all.containsKey(member)) {
+                tell(share, member, new MemberState.Waiting());
+                lost.missed(member, nowNanos);
+            }
+        });
+        return true;
+    }
+
+    void detached(List<TreeEvent.MemberDetached> detached) {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return;
+        }
+        work.forEach(detached, member -> {
+            switch (member.departure()) {
+                case LOST -> lost.lost(member.member(), nowNanos);
+                case GONE -> strike(member.member(), new MemberState.Gone(), all);
+                case LEFT -> strike(member.member(), new MemberState.Left(), all);
+            }
+        });
+        work.then(() -> changed(all));
+    }
+
+    /**
+     * Goes on with the work. Strikes members that were lost and have found no other way in time, and waits no longer for members that have
+     * not come in time.
+     */
+    void tick(long now) {
+        nowNanos = now;
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return;
+        }
+        List<NodeId> overdue = lost.takeOverdue(nowNanos);
+        if (!overdue.isEmpty()) {
+            work.forEach(overdue, member -> strike(member, new MemberState.Gone(), all));
+            work.then(() -> changed(all));
+        }
+        work.go(1 + transfers.all().size()); // the roster, and the results of each transfer
+        if (whole && arrivals.nextWakeNanos() <= nowNanos) {
+            transfers.all().forEach(share -> cover(share, all));
+            arrivals.looked(nowNanos);
+        }
+    }
+
+    /** When {@link #tick} has something to do. */
+    long nextWakeNanos() {
+        return work.isDone() ? Math.min(lost.nextOverdueNanos(), arrivals.nextWakeNanos()) : nowNanos;
+    }
+
+    /** The membership service has told who belongs to the group. */
+    void group(List<NodeId> group) {
+        arrivals.group(group);
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all != null && whole) {
+            work.then(() -> transfers.all().forEach(share -> cover(share, all)));
+        }
+    }
+
+    private void strike(NodeId member, MemberState state, TreeMap<NodeId, RosterMember> all) {
+        lost.remove(member);
+        all.remove(member);
+        tell(member, state);
+        for (TransferRecord share : transfers.all()) {
+            if (share.header.source().equals(member)) {
+                share.sourceLeft(nowNanos);
+            }
+        }
+    }
+
+    /** The roster's word of a member, in all transfers. */
+    private void tell(NodeId member, MemberState state) {
+        transfers.all().forEach(share -> tell(share, member, state));
+    }
+
+    /** A member that went before a transfer began does not count among its members. */
+    private void tell(TransferRecord share, NodeId member, MemberState state) {
+        boolean isMember = !state.isFinal() || share.results.knows(member);
+        if (isMember && share.isTakenBy(member)) {
+            share.results.merge(new ResultEntry(member, 0, state), nowNanos);
+        }
+    }
+
+    private void changed(TreeMap<NodeId, RosterMember> all) {
+        snapshot = null;
+        for (TransferRecord share : transfers.all()) {
+            share.schedule.rosterChanged();
+            cover(share, all);
+        }
+    }
+
+    /**
+     * All members are among the results now, and it is known whether the source is one. A file must not end because those who lack it are
+     * not in the tree yet: a group that forms has several roots for a moment, and a new root has to be found by the members of the old one.
+     */
+    private void cover(TransferRecord share, TreeMap<NodeId, RosterMember> all) {
+        if (!arrivals.areAwaited(share.header.id(), all.keySet(), nowNanos)) {
+            share.results.coverRoster();
+        }
+        share.noteSource(all.containsKey(share.header.source()), nowNanos);
+    }
+
+    /** Another node is the root. */
+    void lose() {
+        members = null;
+        snapshot = null;
+        whole = false;
+        work.clear();
+        lost.clear();
+        arrivals.clear();
+        transfers.all().forEach(share -> share.noteSource(true, nowNanos));
+    }
+
+    /** A transfer has begun. */
+    void begun(TransferRecord share) {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            work.forEach(all.keySet(), member -> tell(share, member, new MemberState.Waiting()));
+            work.then(() -> cover(share, all));
+        }
+    }
+
+    /** A member has told what it can receive and send. @return whether this node is the one to know: the root */
+    boolean told(NodeId member, AccessRate rate) {
+        TreeMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return false;
+        }
+        work.then(() -> told(member, rate, all));
+        return true;
+    }
+
+    private void told(NodeId member, AccessRate rate, TreeMap<NodeId, RosterMember> all) {
+        RosterMember before = all.get(member);
+        if (before != null) {
+            all.put(member, before.with(rate));
+            // Each tells again at the begin of a transfer what it knows.
+            boolean waitsAnew = rate.up() != before.access().up()
+                    || !rate.onlyTo().equals(before.access().onlyTo());
+            rate.onlyTo()
+                    .filter(peer -> waitsAnew)
+                    .ifPresent(peer -> all.computeIfPresent(peer, (node, known) -> known.waitedFor(nowNanos)));
+            snapshot = null;
+            transfers.all().forEach(share -> share.schedule.ratesChanged());
+        }
+    }
+}

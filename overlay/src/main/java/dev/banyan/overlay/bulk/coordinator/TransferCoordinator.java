@@ -1,0 +1,425 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.PlanJob;
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All transfers of one group at one node, as a pure state machine: spreads announcements over the tree links, has bulk
+ * links dialled between neighbours that both take part, and gathers results towards the source.
+ *
+ * <p>Results go to the child in whose subtree the source is, else to the parent; each announcement says whether the source
+ * is at or below its sender, so the way is right as soon as the tree is, and nothing can count to infinity. The root adds
+ * the members that nobody reports and those that were struck; {@link ResultEntry#supersedes} makes the order irrelevant.
+ */
+public final class TransferCoordinator {
+    /** Why a bulk link is gone. */
+    public enum Closing {
+        /** The peer or this node has closed or refused it, with nothing wrong. */
+        ORDERLY,
+        /** The peer is not there, or nothing comes from it. */
+        LOST,
+        /** The peer sent what breaks the rules, or chunks with wrong digests. */
+        PEER_AT_FAULT
+    }
+
+    /** Something to tell a directory, kept until the thread of its group comes to it. */
+    @FunctionalInterface
+    public interface Call {
+        /** @return what the shell must do, in order */
+        List<CoordinatorEffect> on(TransferCoordinator directory, long nowNanos);
+    }
+
+    private final CoordinatorSettings settings;
+    private final Effects<CoordinatorEffect> effects = new Effects<>();
+    private final Neighbourhood neighbourhood;
+    private final TransferRegistry transfers;
+    private final MemberTracker roster;
+    private final AccessReports access;
+    private final Planning planning;
+    private final Lifecycle lifecycle;
+    private final GracefulLeave leaving;
+    private final FetchLeases claims;
+    private final NeighbourMessages messages;
+    private long nowNanos;
+
+    /** @param self this node as the group knows it */
+    public TransferCoordinator(Member self, CoordinatorSettings settings) {
+        this.settings = settings;
+        this.neighbourhood = new Neighbourhood(self.id(), effects::add);
+        this.transfers = new TransferRegistry(neighbourhood, settings);
+        this.roster = new MemberTracker(self, settings, transfers);
+        this.access = new AccessReports(neighbourhood, transfers, roster);
+        this.planning = new Planning(neighbourhood, settings, roster, effects::add);
+        this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
+        this.leaving = new GracefulLeave(transfers, settings, effects::add);
+        this.claims = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
+        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, claims);
+    }
+
+    // ---- what it is told: each returns what the shell must do, in order; times are monotonic and never decrease
+
+    /**
+     * A tree link is open.
+     *
+     * @param role what the peer is to this node
+     */
+    public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
+        lose(peer);
+        neighbourhood.add(peer, role);
+        for (TransferRecord share : transfers.all()) {
+            share.announce(peer);
+            planning.tell(share, peer);
+            if (role == LinkRole.PARENT) {
+                lifecycle.tellJoined(share, peer);
+            }
+        }
+        if (role == LinkRole.PARENT) {
+            access.tellOwn(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** The tree link to the peer is gone. */
+    public List<CoordinatorEffect> neighbourDown(long nowNanos, NodeId peer) {
+        lose(peer);
+        return update(nowNanos);
+    }
+
+    private void lose(NodeId peer) {
+        if (!neighbourhood.remove(peer)) {
+            return;
+        }
+        for (TransferRecord share : transfers.all()) {
+            if (share.lose(peer)) {
+                effects.add(new CoordinatorEffect.CloseBulkLinks(share.header.id(), peer));
+            }
+        }
+    }
+
+    /** A message came over the tree link to the peer. */
+    public List<CoordinatorEffect> messageReceived(long nowNanos, NodeId peer, TransferMessage message) {
+        messages.read(peer, message, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** A bulk link of the transfer to the peer is open, whoever dialled it. */
+    public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
+            planning.reached(share, peer);
+        }
+        return update(nowNanos);
+    }
+
+    /** A bulk link of the transfer to the peer is gone, or the dial to it failed or was refused. */
+    public List<CoordinatorEffect> bulkLinkClosed(long nowNanos, TransferId id, NodeId peer, Closing closing) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.redial(peer)
+                    .ifPresent(redial -> redial.closed(
+                            nowNanos,
+                            settings.redialMin().toNanos(),
+                            settings.redialMax().toNanos()));
+            switch (closing) {
+                case ORDERLY -> {}
+                case LOST -> planning.lost(share, peer);
+                case PEER_AT_FAULT -> planning.avoid(share, peer);
+            }
+        }
+        return update(nowNanos);
+    }
+
+    /** This node needs no link to the peer any more, which it has dialled; what {@link TransferEffect.LinkDone} says. */
+    public List<CoordinatorEffect> bulkLinkDone(long nowNanos, TransferId id, NodeId peer) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.redial(peer).ifPresent(Redial::done);
+        }
+        effects.add(new CoordinatorEffect.CloseBulkLinks(id, peer));
+        return update(nowNanos);
+    }
+
+    /** This node cannot give the file and others want it from here; what {@link TransferEffect.LinksWanted} says. */
+    public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.wantLinks();
+        }
+        return update(nowNanos);
+    }
+
+    /** How far this node itself is; what {@link TransferEffect.Progressed} says. */
+    public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.results.own(state);
+            share.header.origin().ifPresent(fetch -> claims.came(fetch.key(), nowNanos));
+        }
+        return update(nowNanos);
+    }
+
+    /** What this node received and sent of a transfer; what {@link TransferEffect.Measured} says. */
+    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            access.measured(share, rate, nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * What this node may send of all files together is bounded from now on; it is not before the first call.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
+        access.limited(bitsPerSecond, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** Who belongs to the group, wherever in the tree they are, this node included; nobody else does before the first call. */
+    public List<CoordinatorEffect> group(long nowNanos, List<NodeId> members) {
+        roster.group(members);
+        return update(nowNanos);
+    }
+
+    /** At the root: who came to the roster or has moved in it. The whole roster when it becomes root. */
+    public List<CoordinatorEffect> membersAttached(long nowNanos, List<RosterMember> members) {
+        roster.attached(members);
+        return update(nowNanos);
+    }
+
+    /** At the root: who was struck from the roster, and why. */
+    public List<CoordinatorEffect> membersDetached(long nowNanos, List<TreeEvent.MemberDetached> members) {
+        roster.detached(members);
+        return update(nowNanos);
+    }
+
+    /** This node is no longer the root: its roster says nothing any more. */
+    public List<CoordinatorEffect> rootLost(long nowNanos) {
+        roster.lose();
+        return update(nowNanos);
+    }
+
+    /**
+     * This node is to send the file; it must be the header's source. Answered by Start or Refused.
+     *
+     * @param limitBitsPerSecond bound of what each member sends of it from the first byte; 0 for no limit
+     * @param content all of it, if it is small enough to go out with its announcement
+     */
+    public List<CoordinatorEffect> send(
+            long nowNanos, TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content) {
+        lifecycle.send(header, limitBitsPerSecond, content, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * A client of this node wants content from outside the group. This node takes it from the group, or is asked to fetch it by
+     * {@link CoordinatorEffect.FetchOrigin}.
+     *
+     * @param key names the content, as in {@link OriginFetch}
+     * @param mayFetch whether this node may be asked to fetch it
+     */
+    public List<CoordinatorEffect> want(long nowNanos, String key, boolean mayFetch) {
+        claims.want(key, mayFetch, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** As {@link #want}, of content that this node brings to other members too if it fetches it. */
+    public List<CoordinatorEffect> preload(long nowNanos, String key) {
+        claims.preload(key, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** The content is here whole, or nobody here waits for it any more. */
+    public List<CoordinatorEffect> unwant(long nowNanos, String key) {
+        claims.forget(key);
+        return update(nowNanos);
+    }
+
+    /** This node keeps the content that another member begins to fetch; what {@link CoordinatorEffect.LookInStore} asks. */
+    public List<CoordinatorEffect> keeps(long nowNanos, String key) {
+        claims.kept(new TransferMessage.ContentKept(key, neighbourhood.self), null, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** The content is not kept here any more. */
+    public List<CoordinatorEffect> release(long nowNanos, String key) {
+        TransferRecord share = transfers.fetched(key);
+        if (share != null) {
+            lifecycle.release(share);
+        }
+        return update(nowNanos);
+    }
+
+    /** The fetch that this node was asked for has brought something, or waits for its first byte. */
+    public List<CoordinatorEffect> fetching(long nowNanos, String key) {
+        claims.came(key, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** The fetch that this node was asked for has brought all of the content, or the node has kept it. */
+    public List<CoordinatorEffect> fetched(long nowNanos, String key) {
+        claims.fetched(key, nowNanos);
+        TransferRecord share = transfers.fetched(key);
+        if (share != null) {
+            share.results.grown(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** This node's download is about to fail because its content is not what the key says. Members learn that when the transfer ends. */
+    public List<CoordinatorEffect> wrongContent(long nowNanos, TransferId id) {
+        TransferRecord share = transfers.get(id);
+        if (share != null && share.isSource) {
+            share.endCause = Optional.of(TransferEndCause.WRONG_CONTENT);
+        }
+        return update(nowNanos);
+    }
+
+    /** The source of a stream has all of it; what {@link TransferEffect.StreamEnds} says. */
+    public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            share.results.grown(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * The source bounds what each member sends of its transfer. Answered by Limited or Refused.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    public List<CoordinatorEffect> limit(long nowNanos, TransferId id, long bitsPerSecond) {
+        TransferRecord share = transfers.get(id);
+        if (share == null || !share.isSource) {
+            lifecycle.refuse(id, "only its source can limit it, and only while it runs");
+        } else if (bitsPerSecond != share.limit.bitsPerSecond()) {
+            lifecycle.limit(share, share.limit.next(bitsPerSecond), null);
+        }
+        return update(nowNanos);
+    }
+
+    /** The source ends its transfer for the whole group. Answered by End or Refused. */
+    public List<CoordinatorEffect> end(long nowNanos, TransferId id, String reason) {
+        TransferRecord share = transfers.get(id);
+        if (share == null || !share.isSource) {
+            lifecycle.refuse(id, "only its source can end it, and only while it runs");
+        } else {
+            lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
+        }
+        return update(nowNanos);
+    }
+
+    /** The job of {@link CoordinatorEffect.MakePlan} has run. */
+    public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
+        TransferRecord share = transfers.get(id);
+        if (share != null) {
+            planning.made(share, job);
+        }
+        return update(nowNanos);
+    }
+
+    /** This node is about to leave the group. Answered by MayLeave. */
+    public List<CoordinatorEffect> leave(long nowNanos) {
+        leaving.begin(nowNanos);
+        return update(nowNanos);
+    }
+
+    /** The moment of {@link #nextWakeNanos} has come (or an earlier one). */
+    public List<CoordinatorEffect> tick(long nowNanos) {
+        return update(nowNanos);
+    }
+
+    // ---- what follows from it
+
+    private List<CoordinatorEffect> update(long nowNanos) {
+        this.nowNanos = nowNanos;
+        roster.tick(nowNanos);
+        claims.update(nowNanos);
+        for (TransferRecord share : List.copyOf(transfers.all())) {
+            update(share);
+        }
+        lifecycle.makeRoom();
+        leaving.update(nowNanos);
+        transfers.takeChanged().forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
+        return effects.take();
+    }
+
+    private void update(TransferRecord share) {
+        share.results.expire(nowNanos);
+        if (leaving.hasBegun()) {
+            share.results.leave();
+        }
+        List<NodeId> silent = share.results.takeSilent(nowNanos);
+        if (!silent.isEmpty()) {
+            lifecycle.missed(share, silent);
+        }
+        share.endWhenKept(nowNanos);
+        Optional<TransferMessage.Ended> lastWord = share.overdue(nowNanos);
+        if (lastWord.isPresent()) {
+            lifecycle.end(lastWord.get(), null);
+            return;
+        }
+        share.announceChange();
+        share.announceAgain(nowNanos);
+        planning.update(share, nowNanos);
+        share.dial(
+                nowNanos,
+                (peer, address) -> effects.add(new CoordinatorEffect.OpenBulkLink(share.header.id(), peer, address)));
+        share.tellResults(nowNanos);
+        share.answerFarewells(nowNanos);
+        if (share.results.takeRefusal()) {
+            effects.add(new CoordinatorEffect.Refused(
+                    share.header.id(),
+                    "results of more than " + settings.membersMax() + " members (banyan.bulk.max-members)"));
+        }
+    }
+
+    /** When the directory wants a Tick at the latest, or {@link TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
+        wake = Math.min(wake, claims.nextWakeNanos(nowNanos));
+        for (TransferRecord share : transfers.all()) {
+            wake = Math.min(wake, share.nextWakeNanos(nowNanos));
+            wake = Math.min(wake, planning.nextWakeNanos(share, nowNanos));
+        }
+        return wake;
+    }
+
+    /** A number for a fetch of the content that is higher than all that this node knows. */
+    public long nextGrant(String key) {
+        return claims.lastGrant(key) + 1;
+    }
+
+    /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
+    public Optional<TransferOutcome> outcome(TransferId id) {
+        return transfers.outcome(id);
+    }
+
+    /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */
+    public boolean isUnderWay() {
+        for (TransferRecord share : transfers.all()) {
+            if (share.results.isUnderWay()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

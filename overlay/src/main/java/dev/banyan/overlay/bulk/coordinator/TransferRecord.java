@@ -1,0 +1,414 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.overlay.bulk.plan.StripePlanner;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One transfer in the directory of one node. */
+final class TransferRecord {
+    private static final Duration FETCHED_KEEP_MIN = Duration.ofSeconds(10);
+
+    final TransferHeader header;
+    final boolean isSource;
+    /** Whether this node is to have the file, or has it; else it passes on what is said of the transfer, and no more. */
+    boolean takesPart;
+
+    final ResultReports results;
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    /** Tree neighbours that take part too. */
+    private final TreeMap<NodeId, Partner> partners = new TreeMap<>();
+    /** Where the parents of this node's stripes, and their backups, accept links; only those that this node is to dial. */
+    final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
+    /** Who is to push each stripe to this node as things are: the parents of the plan, or backups. */
+    List<Optional<NodeId>> upstreams = List.of();
+    /** Those that were such and could not be reached when it was last tried. */
+    final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
+    /** Those that sent what was wrong: of a plan nothing is taken from them, and a tree neighbour among them is asked last. */
+    final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
+    /** How it stands with the links to those that this node dials, partners and planned parents alike. */
+    private final TreeMap<NodeId, Redial> redials = new TreeMap<>();
+
+    final PlanSchedule schedule;
+    /** The plan in force; null before there is one, and while there is one stripe only. */
+    @Nullable
+    StripePlan plan;
+
+    /** At the source: the {@link TransferEndCause} that members are told when the transfer ends. */
+    Optional<String> endCause = Optional.empty();
+    /** Members at or below this node that have asked for fetched content. */
+    final TreeSet<NodeId> joined = new TreeSet<>();
+
+    /** Neighbours that were not told all of it yet, and from which seat on. */
+    final TreeMap<NodeId, Integer> planUntold = new TreeMap<>();
+
+    /** Parts of a newer plan. */
+    @Nullable
+    PlanParts arriving;
+
+    /** What this node last moved of it in a window, and when that ended. */
+    AccessRate measured = AccessRate.UNKNOWN;
+
+    long measuredNanos;
+    boolean begun;
+
+    TransferLimit limit;
+
+    /** The part in the trace of whoever told this node of the transfer. The shell of a node that has one itself names that instead. */
+    Optional<String> trace = Optional.empty();
+
+    /** What was last announced. */
+    private boolean announcedSourceBelow;
+    /** Neighbours that told all of the file with its announcement, or were told it: no link is needed with them. */
+    private final TreeSet<NodeId> inlinePeers = new TreeSet<>();
+
+    /** When those are told again who have not announced it themselves. */
+    private long againNanos = TreeProtocol.NEVER;
+
+    private long againWaitNanos;
+
+    private long endNanos = TreeProtocol.NEVER;
+    /** From then on nobody waits for an answer of the source, as far as this node knows. */
+    private long sourceGoneNanos = TreeProtocol.NEVER;
+    /** Since when this node has had nothing more to receive, and only offers or passes on the transfer. */
+    private long idleNanos = TreeProtocol.NEVER;
+
+    /** A neighbour that takes part in the transfer. */
+    private static final class Partner {
+        final LinkRole role;
+        boolean sourceBelow;
+        /** It had the whole file when it announced the transfer. */
+        boolean complete;
+
+        Partner(LinkRole role) {
+            this.role = role;
+        }
+    }
+
+    /** @param changed called at the source when more is known of the members */
+    TransferRecord(
+            Neighbourhood neighbourhood,
+            TransferHeader header,
+            TransferLimit limit,
+            CoordinatorSettings settings,
+            Runnable changed) {
+        this.neighbourhood = neighbourhood;
+        this.header = header;
+        this.isSource = header.source().equals(neighbourhood.self);
+        this.takesPart = header.isTakenBy(neighbourhood.self);
+        this.limit = limit;
+        this.settings = settings;
+        this.results = new ResultReports(neighbourhood.self, header, settings, changed);
+        this.againWaitNanos = settings.redialMax().toNanos();
+        this.schedule = new PlanSchedule(
+                new StripePlanner(header, settings.chainReceiversMax()),
+                settings.planInterval().toNanos());
+        this.announcedSourceBelow = isSource;
+    }
+
+    /** A client of this node wants the fetched content. */
+    void take() {
+        takesPart = true;
+        results.take();
+    }
+
+    /** This node does not keep the fetched content any more, and passes on what is said of it from now on. */
+    void release() {
+        takesPart = false;
+        results.release();
+        plannedParents.clear();
+        redials.clear();
+    }
+
+    /** Whether that member is to have the file, or is its source; at the root, which hears of all that ask. */
+    boolean isTakenBy(NodeId member) {
+        return header.isTakenBy(member) || joined.contains(member);
+    }
+
+    /** Tells a neighbour of the transfer. */
+    void announce(NodeId peer) {
+        announce(peer, Optional.empty());
+    }
+
+    /** Tells a neighbour of the transfer and, if it is small enough, all of the file. */
+    void announce(NodeId peer, Optional<InlineContent> content) {
+        neighbourhood.tell(
+                peer,
+                new TransferMessage.Announce(header, announcedSourceBelow, results.hasFile(), limit, content, trace));
+        if (content.isPresent()) {
+            inlinePeers.add(peer);
+        }
+    }
+
+    /** Announces the transfer anew if results go another way since it was announced. */
+    void announceChange() {
+        boolean below = sourceBelow();
+        if (below != announcedSourceBelow) {
+            announcedSourceBelow = below;
+            neighbourhood.peers().forEach(this::announce);
+        }
+    }
+
+    /** Tells those again who have not announced it themselves, less and less often: they had no room for it. */
+    void announceAgain(long nowNanos) {
+        if (partners.size() == neighbourhood.peers().size()) {
+            againNanos = TreeProtocol.NEVER;
+            againWaitNanos = settings.redialMax().toNanos();
+        } else if (againNanos == TreeProtocol.NEVER) {
+            againNanos = nowNanos + againWaitNanos;
+        } else if (nowNanos >= againNanos) {
+            againWaitNanos *= 2;
+            againNanos = nowNanos + againWaitNanos;
+            for (NodeId peer : neighbourhood.peers()) {
+                if (!partners.containsKey(peer)) {
+                    inlinePeers.remove(peer);
+                    announce(peer);
+                }
+            }
+        }
+    }
+
+    /** A neighbour has announced the transfer. */
+    void announcedBy(NodeId peer, LinkRole role, TransferMessage.Announce message) {
+        if (message.content().isPresent()) {
+            inlinePeers.add(peer);
+        }
+        Partner before = partners.get(peer);
+        boolean saidAgain = before != null && before.sourceBelow == message.sourceBelow();
+        if (saidAgain && message.content().isEmpty() && !message.complete()) {
+            // It cannot give the file, and others want it from there.
+            inlinePeers.remove(peer);
+            redial(peer).ifPresent(Redial::undone);
+        }
+        Partner partner = partners.computeIfAbsent(peer, node -> new Partner(role));
+        partner.sourceBelow = message.sourceBelow();
+        partner.complete = message.complete();
+    }
+
+    /**
+     * A neighbour has told the file after another one had announced it. A transfer takes content only when it begins, so this node needs a link
+     * after all. The neighbour may be the one that dials: a second announcement tells it.
+     */
+    void contentCameLate(NodeId peer) {
+        if (takesPart && !results.hasFile()) {
+            inlinePeers.remove(peer);
+            announce(peer);
+        }
+    }
+
+    /** This node cannot give the file, and others want it from here: links that were not needed are, and neighbours are to know it. */
+    void wantLinks() {
+        results.loseFile();
+        inlinePeers.clear();
+        redials.values().forEach(Redial::undone);
+        partners.keySet().forEach(this::announce);
+    }
+
+    /** The peer is no neighbour any more. @return whether no link with it is wanted now */
+    boolean lose(NodeId peer) {
+        inlinePeers.remove(peer);
+        planUntold.remove(peer);
+        results.lose(peer);
+        return partners.remove(peer) != null && forget(peer);
+    }
+
+    /** Tells the neighbour towards the source what is due of the results. */
+    void tellResults(long nowNanos) {
+        Optional<NodeId> to = towardsSource();
+        results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
+    }
+
+    /** A neighbour tells results. */
+    void heard(NodeId from, TransferMessage.Results message, long nowNanos) {
+        boolean towardsSource = towardsSource().filter(from::equals).isPresent();
+        results.heard(from, towardsSource, message.entries(), nowNanos);
+        if (message.rosterCovered()) {
+            results.coverRoster();
+        }
+    }
+
+    /** Tells those who wait for it to leave that the source knows how the transfer ended for them, or that there is none any more. */
+    void answerFarewells(long nowNanos) {
+        boolean sourceGone = nowNanos >= sourceGoneNanos;
+        Map<NodeId, List<ResultEntry>> answers = results.takeAnswers(sourceGone);
+        while (!answers.isEmpty()) {
+            answers.forEach(
+                    (to, entries) -> neighbourhood.tell(to, new TransferMessage.Results(header.id(), entries, false)));
+            answers = results.takeAnswers(sourceGone);
+        }
+    }
+
+    /** Dials those that this node dials, if they are due; the address is empty for the parent in the group's tree. */
+    void dial(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
+        boolean neighboursTake = header.origin().isEmpty();
+        if (neighboursTake) {
+            partners.keySet().forEach(peer -> dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty())));
+        }
+        plannedParents.forEach((peer, address) -> {
+            if (!neighboursTake || !partners.containsKey(peer)) {
+                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
+            }
+        });
+    }
+
+    private void dial(NodeId peer, long nowNanos, Runnable dialler) {
+        if (!dials(peer)) {
+            return;
+        }
+        Redial redial = redials.computeIfAbsent(peer, node -> new Redial());
+        if (redial.isDue(nowNanos)) {
+            redial.dialled();
+            dialler.run();
+        }
+    }
+
+    /** A node that has the whole file dials only a parent that may lack some of it. */
+    private boolean dials(NodeId peer) {
+        boolean asks = header.origin().isPresent();
+        if (!takesPart || !asks && !header.isTakenBy(peer)) {
+            return false;
+        }
+        Partner partner = partners.get(peer);
+        if (partner == null || asks) {
+            return plannedParents.containsKey(peer) && !results.hasFile();
+        }
+        boolean nothingToCarry = inlinePeers.contains(peer) || partner.complete && results.hasFile();
+        return partner.role == LinkRole.PARENT && !nothingToCarry;
+    }
+
+    /** When there is something to do for it, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = Math.min(Math.min(deadlineNanos(), againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
+        next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
+        for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
+            if (dials(redial.getKey())) {
+                next = Math.min(next, redial.getValue().nextWakeNanos());
+            }
+        }
+        return next;
+    }
+
+    /** How it stands with the link to a peer; empty if this node does not dial it. */
+    Optional<Redial> redial(NodeId peer) {
+        return Optional.ofNullable(redials.get(peer));
+    }
+
+    /** The peer is no partner or no planned parent any more. @return whether no link with it is wanted now */
+    boolean forget(NodeId peer) {
+        boolean unwanted = !partners.containsKey(peer) && !plannedParents.containsKey(peer);
+        if (unwanted) {
+            redials.remove(peer);
+        }
+        return unwanted;
+    }
+
+    /** Whether this node is the source or the source is in its subtree, as far as its children say. */
+    private boolean sourceBelow() {
+        return isSource || partners.values().stream().anyMatch(p -> p.role == LinkRole.CHILD && p.sourceBelow);
+    }
+
+    /** The partner towards the source: the child whose subtree holds it, else the parent. */
+    Optional<NodeId> towardsSource() {
+        if (isSource) {
+            return Optional.empty();
+        }
+        Optional<NodeId> child = first(LinkRole.CHILD, true);
+        return child.isPresent() ? child : first(LinkRole.PARENT, false);
+    }
+
+    private Optional<NodeId> first(LinkRole role, boolean onlySourceBelow) {
+        for (var partner : partners.entrySet()) {
+            if (partner.getValue().role == role && (!onlySourceBelow || partner.getValue().sourceBelow)) {
+                return Optional.of(partner.getKey());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** At the source: once it is known what became of all members, the file stays on offer to late ones for a while. */
+    void endWhenKept(long nowNanos) {
+        if (!isSource) {
+            idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
+            return;
+        }
+        if (!results.isComplete()) {
+            endNanos = TreeProtocol.NEVER;
+        } else if (endNanos == TreeProtocol.NEVER) {
+            endNanos = nowNanos + (results.hasFailed() ? 0 : keepNanos());
+        }
+    }
+
+    /** Nobody takes fetched content before it was announced, so it needs some time in any case. */
+    private long keepNanos() {
+        if (header.isRehearsal()) {
+            return 0;
+        }
+        Duration least = header.origin().isPresent() ? FETCHED_KEEP_MIN : Duration.ZERO;
+        return Math.max(settings.keep().toNanos(), least.toNanos());
+    }
+
+    /**
+     * Where this node is not the source: a transfer whose source is gone goes on for a while, since that may come back.
+     *
+     * @param there whether the source is in the group; also if this node is not the root and cannot tell
+     */
+    void noteSource(boolean there, long nowNanos) {
+        if (isSource) {
+            return;
+        }
+        if (there) {
+            endNanos = TreeProtocol.NEVER;
+            sourceGoneNanos = TreeProtocol.NEVER;
+        } else if (endNanos == TreeProtocol.NEVER) {
+            endNanos = nowNanos + settings.orphanKeep().toNanos();
+            // A root that has just become one may not have heard of the source yet.
+            sourceGoneNanos =
+                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos());
+        }
+    }
+
+    /** At the root: the source has left the group, or is dead. */
+    void sourceLeft(long nowNanos) {
+        sourceGoneNanos = nowNanos;
+    }
+
+    /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
+    private long deadlineNanos() {
+        boolean isOffered =
+                !isSource && idleNanos != TreeProtocol.NEVER && header.origin().isEmpty();
+        return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
+    }
+
+    /** Whether this node decides when the transfer ends, as its source or as the root after the source has gone, and only offers it. */
+    boolean isOnlyOnOffer() {
+        return isSource
+                ? results.isComplete()
+                : endNanos != TreeProtocol.NEVER && header.origin().isEmpty() && !results.isUnderWay();
+    }
+
+    /** The last word of it, if its time is over. */
+    Optional<TransferMessage.Ended> overdue(long nowNanos) {
+        if (nowNanos < deadlineNanos()) {
+            return Optional.empty();
+        }
+        String reason = isSource
+                ? results.outcome()
+                        .sourceFailure()
+                        .map(failure -> "the source failed: " + failure)
+                        .orElse("finished")
+                : "the source is not in the group any more";
+        return Optional.of(new TransferMessage.Ended(header.id(), reason, !isSource, endCause));
+    }
+}

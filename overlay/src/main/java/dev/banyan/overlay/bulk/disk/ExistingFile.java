@@ -1,0 +1,185 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What is there when a transfer begins and may be what is sent: the file that has the name already, if it has as many bytes or a stream comes, or a
+ * version of the directory, which need not be the present one. It is never written.
+ * Chunks that were found right in it are read from here: for good if all are, else until they have been copied into the new file.
+ *
+ * <p>Blocking; any thread.
+ */
+public final class ExistingFile {
+    private static final Logger LOG = LoggerFactory.getLogger(ExistingFile.class);
+
+    private final SourceContent file;
+    private final int chunkCount;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final BitSet right = new BitSet();
+    /** The stream that is sent turned out to have another length. */
+    private volatile boolean hasOtherLength;
+
+    private ExistingFile(SourceContent file, int chunkCount) {
+        this.file = file;
+        this.chunkCount = chunkCount;
+    }
+
+    /** Opens what has the name, if that can be the file of the header. */
+    static Optional<ExistingFile> of(Path target, TransferHeader header, FileOpener opener) {
+        try {
+            if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
+                return Optional.empty();
+            }
+            long bytes = Files.size(target);
+            if (bytes > header.fileBytes() || bytes < header.fileBytes() && !header.isStream()) {
+                return Optional.empty();
+            }
+            int chunkCount = (int) ((bytes + header.chunkBytes() - 1) / header.chunkBytes());
+            return Optional.of(new ExistingFile(SourceFile.open(target, opener), chunkCount));
+        } catch (IOException e) {
+            LOG.info("{} cannot be compared with the {} that is sent: {}", target, header.fileName(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** What is there of the directory that is sent. */
+    static ExistingFile of(SourceContent directory, TransferHeader header) {
+        return new ExistingFile(directory, header.chunkCount());
+    }
+
+    /** Where it is. */
+    Path path() {
+        return file.path();
+    }
+
+    /** Its size. */
+    public long sizeBytes() {
+        return file.sizeBytes();
+    }
+
+    /** How many chunks of the transfer it has; the last one may be shorter than others. */
+    public int chunkCount() {
+        return chunkCount;
+    }
+
+    /** The stream that is sent has so many bytes in all: with another length this is not it. */
+    public void endsAt(long bytes) {
+        hasOtherLength = bytes != file.sizeBytes();
+    }
+
+    /** Reads some of the file, whether it was found right or not; as {@link ChunkFile#read}. */
+    public void look(long position, int length, ByteBuf into) throws StoreException {
+        if (position + length > file.sizeBytes()) {
+            throw new StoreException(StoreException.Kind.SOURCE_CHANGED, "the former " + file.path() + " is shorter");
+        }
+        file.read(position, length, into);
+    }
+
+    /**
+     * Reads a chunk that was found right.
+     *
+     * @return whether it is to be read here; if not, it is in the new file
+     */
+    public boolean read(int index, long position, int length, ByteBuf into) throws StoreException {
+        lock.readLock().lock();
+        try {
+            if (right.get(index)) {
+                file.read(position, length, into);
+                return true;
+            }
+            return false;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** The chunk was found right. */
+    public void found(int index) {
+        changeRight(() -> right.set(index));
+    }
+
+    /** The chunk is in the new file now. */
+    public void copied(int index) {
+        changeRight(() -> right.clear(index));
+    }
+
+    /** Whether the file is these bytes; then all of its chunks are right. */
+    public boolean is(byte[] content) throws StoreException {
+        boolean same = Arrays.equals(file.readAll(), content);
+        if (same) {
+            changeRight(() -> right.set(0, chunkCount));
+        }
+        return same;
+    }
+
+    private void changeRight(Runnable change) {
+        lock.writeLock().lock();
+        try {
+            change.run();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** The first chunk that must be copied into the new file; -1 if there is none, or no new file. */
+    public int nextToCopy() {
+        return isWhole() ? -1 : firstRight();
+    }
+
+    private int firstRight() {
+        lock.readLock().lock();
+        try {
+            return right.nextSetBit(0);
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Whether all chunks were found right, and there are no others. */
+    boolean isWhole() {
+        lock.readLock().lock();
+        try {
+            return !hasOtherLength && right.cardinality() == chunkCount;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /**
+     * All of it is what was sent: it stays, with these traits, and is on disk.
+     *
+     * @throws StoreException if somebody has changed, renamed or removed the file since it was opened
+     */
+    void keep(FileMetadata traits) throws StoreException {
+        lock.writeLock().lock();
+        try {
+            file.keep(traits);
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Closes the file; nothing is read here any more. Repeated calls do nothing. */
+    void close() throws StoreException {
+        lock.writeLock().lock();
+        try {
+            right.clear();
+            file.close();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+}

@@ -1,0 +1,541 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One file while it is received: a hidden temporary file {@code .NAME.<hex>.part} in the receive directory, which
+ * becomes {@code NAME} at once when it is complete. Nobody ever sees a part of {@code NAME}; a file that had this name
+ * before is replaced in the same step, so a reader finds the old or the new one, never none.
+ *
+ * <p>The temporary file is locked while open; one that another transfer or node writes is not touched. One that is left over is
+ * taken over: {@link #resume} goes on with what an earlier transfer of the file or an earlier life left, as the state file
+ * {@code .NAME.<hex>.state} beside it says; {@link #open} empties it and keeps no state.
+ *
+ * <p>Where {@link #resume} finds no unfinished copy, the file that has the name already may be what is sent ({@link #standing}). If all of it
+ * is right it stays as it is, and {@link #finish} removes the temporary file.
+ *
+ * <p>Blocking; reads and writes may run on several threads of the pool at once. {@link #finish} comes after the last
+ * write has returned. {@link #discard} may come at any time and makes running calls fail.
+ */
+public final class IncomingFile implements ChunkFile {
+    /** Two new files may have names that are one for the file system: the second to get its name must find the first there. */
+    private static final Object NAMING = new Object();
+
+    private final Path target;
+    private final Path temporary;
+    /** Of a stream the most that it may have, until its end is known. */
+    private volatile long sizeBytes;
+
+    private final LockedFile part;
+    private final FileChannel channel;
+    private final CopyContent content;
+    /** The content as a directory; null if it is a file. */
+    private final @Nullable DirectoryCopy tree;
+
+    private final FileOpener opener;
+    private final @Nullable ResumeFile state;
+    private final Optional<PartialCopy> earlier;
+    private final Optional<ExistingFile> standing;
+    /** There was a file of this very name at the beginning. */
+    private final boolean replaces;
+
+    private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
+    private volatile boolean hasRoom;
+    private volatile boolean renamed;
+    /** The file once it has its name: from then on it must not be given to others if somebody has changed it. */
+    private volatile @Nullable SourceFile received;
+
+    private IncomingFile(
+            Path target,
+            Path temporary,
+            long sizeBytes,
+            LockedFile part,
+            @Nullable ResumeFile state,
+            Optional<PartialCopy> earlier,
+            Optional<ExistingFile> standing,
+            @Nullable DirectoryCopy tree,
+            FileOpener opener)
+            throws IOException {
+        this.target = target;
+        this.temporary = temporary;
+        this.sizeBytes = sizeBytes;
+        this.part = part;
+        this.channel = part.channel();
+        this.tree = tree;
+        this.content = tree == null ? new SparseFile(channel, sizeBytes) : tree;
+        this.opener = opener;
+        this.state = state;
+        this.earlier = earlier;
+        this.standing = standing;
+        this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+        // What need not be written needs no room.
+        this.hasRoom = standing.isEmpty();
+    }
+
+    /**
+     * Checks name, directory and free space and creates the temporary file. It does not outlive this life of the node.
+     *
+     * @param directory where the file shall appear; must exist
+     * @param name the sender's name for the file; refused unless it is a plain name
+     * @param transfer text that tells this transfer from others, part of the temporary file's name
+     * @param sizeBytes size of the whole file; 0 or more
+     * @throws StoreException with the reason; nothing is left behind then
+     */
+    public static IncomingFile open(Path directory, String name, String transfer, long sizeBytes, FileOpener opener)
+            throws StoreException {
+        return open(directory, name, transfer, sizeBytes, sizeBytes, opener);
+    }
+
+    /**
+     * As the other, of a file whose size is not known yet.
+     *
+     * @param sizeBytes the most that it may have, until {@link #endsAt}
+     * @param roomBytes room that there must be for it now
+     */
+    public static IncomingFile open(
+            Path directory, String name, String transfer, long sizeBytes, long roomBytes, FileOpener opener)
+            throws StoreException {
+        if (sizeBytes < 0) {
+            throw new IllegalArgumentException("the size of " + name + " must not be negative: " + sizeBytes);
+        }
+        Path target = checkedTarget(directory, name);
+        Path temporary = SafeName.temporary(directory, name, transfer, SafeName.PART);
+        checkSpace(directory, name, roomBytes);
+        LockedFile part = LockedFile.open(temporary, opener)
+                .orElseThrow(() -> inUse("another node receives this transfer into " + temporary));
+        try {
+            part.channel().truncate(0);
+            return new IncomingFile(
+                    target, temporary, sizeBytes, part, null, Optional.empty(), Optional.empty(), null, opener);
+        } catch (IOException e) {
+            throw part.closing(StoreException.of("prepare", temporary, e));
+        }
+    }
+
+    /**
+     * As {@link #open}, but keeps on disk what was written, and takes up what an earlier life of the node or an earlier transfer of the
+     * file wrote ({@link #earlier}). Only what is missing must have room. What cannot be taken up is overwritten, with a line in the log
+     * that says why. A copy that somebody else writes is left alone: this one begins anew beside it.
+     *
+     * @param directories takes what is a directory
+     * @throws StoreException with the reason; what was there is left as it was then, nothing else
+     */
+    public static IncomingFile resume(
+            Path directory, TransferHeader header, DirectoryStore directories, FileOpener opener)
+            throws StoreException {
+        requirePlace(directory, header, directories);
+        if (header.release().isPresent()) {
+            PartialCopyCleaner.removeOthers(directory, header);
+        }
+        for (CopyName name : CopyName.all(directory, header)) {
+            Optional<LockedFile> part = LockedFile.open(name.part(), opener);
+            if (part.isPresent()) {
+                return resume(directory, header, name, part.get(), directories, opener);
+            }
+        }
+        throw inUse(CopyName.COPIES_MAX + " copies of " + header.fileName() + " are being received into "
+                + directory.toAbsolutePath());
+    }
+
+    /**
+     * Finds out whether the file could have its name there, and changes nothing.
+     *
+     * @return the name
+     * @throws StoreException with the reason why it could not
+     */
+    public static Path requirePlace(Path directory, TransferHeader header, DirectoryStore directories)
+            throws StoreException {
+        if (header.release().isEmpty()) {
+            return checkedTarget(directory, StoredName.of(header));
+        }
+        checkDirectory(directory);
+        Path target = SafeName.resolve(directory, header.fileName());
+        directories.require(target, header);
+        return target;
+    }
+
+    private static IncomingFile resume(
+            Path directory,
+            TransferHeader header,
+            CopyName name,
+            LockedFile part,
+            DirectoryStore directories,
+            FileOpener opener)
+            throws StoreException {
+        ResumeAttempt takeover = new ResumeAttempt(null, Optional.empty());
+        try {
+            takeover = ResumeAttempt.of(
+                    name.state(),
+                    header,
+                    opener,
+                    name.wasThere() ? part.channel().size() : -1);
+            if (takeover.earlier().isEmpty()) {
+                part.channel().truncate(0);
+            }
+            Path target = SafeName.resolve(directory, StoredName.of(header));
+            Optional<ExistingFile> standing =
+                    takeover.earlier().isPresent() ? Optional.empty() : standing(target, header, directories, opener);
+            if (standing.isEmpty() && !header.isStream()) {
+                checkSpace(directory, header.fileName(), header.fileBytes() - takeover.claimedBytes(header));
+            }
+            IncomingFile store = new IncomingFile(
+                    target,
+                    name.part(),
+                    header.fileBytes(),
+                    part,
+                    takeover.state(),
+                    takeover.earlier(),
+                    standing,
+                    header.release().isPresent()
+                            ? directories.receive(
+                                    target,
+                                    header,
+                                    name.tree(),
+                                    part.channel(),
+                                    takeover.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
+                            : null,
+                    opener);
+            // Nobody knows how much a stream needs.
+            store.hasRoom |= header.isStream();
+            store.explain = failure -> explained(failure, directory, header, directories);
+            return store;
+        } catch (IOException e) {
+            StoreException failure =
+                    explained(StoreException.of("prepare", name.part(), e), directory, header, directories);
+            if (takeover.earlier().isPresent()) {
+                // Worth more than the room it takes: a later start goes on with it.
+                takeover.close();
+                throw part.closing(failure);
+            }
+            takeover.remove();
+            try {
+                Files.deleteIfExists(name.part());
+            } catch (IOException again) {
+                failure.addSuppressed(again);
+            }
+            throw part.closing(failure);
+        }
+    }
+
+    private static StoreException explained(
+            StoreException failure, Path directory, TransferHeader header, DirectoryStore directories) {
+        return failure.kind() == Kind.DISK_FULL && header.release().isPresent()
+                ? directories.diskFull(directory.resolve(header.fileName()), header.fileBytes(), failure)
+                : failure;
+    }
+
+    /** What has the name already, if it can be compared with what is sent. */
+    private static Optional<ExistingFile> standing(
+            Path target, TransferHeader header, DirectoryStore directories, FileOpener opener) throws IOException {
+        if (header.release().isPresent()) {
+            return directories.standing(target, header).map(found -> ExistingFile.of(found, header));
+        }
+        return ExistingFile.of(target, header, opener);
+    }
+
+    private static StoreException inUse(String how) {
+        return new StoreException(Kind.IN_USE, how + "; give each node a receive directory of its own");
+    }
+
+    private static Path checkedTarget(Path directory, String name) throws StoreException {
+        Path target = SafeName.resolve(directory, name);
+        checkDirectory(directory);
+        SafeName.requireOwnName(target);
+        if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED, "cannot receive " + target + ": a directory has this name; move it away");
+        }
+        try {
+            requireNoDirectory(target);
+        } catch (IOException e) {
+            throw StoreException.of("look at", target, e);
+        }
+        return target;
+    }
+
+    private static void requireNoDirectory(Path target) throws IOException {
+        if (StoredName.isReceivedDirectory(target)) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the file " + target
+                            + ": a directory was received under this name; remove the link"
+                            + " that has it, or send the file under another name");
+        }
+    }
+
+    /** Whether a file had the name when this began. */
+    public boolean replaces() {
+        return replaces;
+    }
+
+    /** What is there from before; empty when there is nothing to go on with. */
+    public Optional<PartialCopy> earlier() {
+        return earlier;
+    }
+
+    /** The file that has the name already, if it may be what is sent: what is to be found out. */
+    public Optional<ExistingFile> standing() {
+        return standing;
+    }
+
+    /**
+     * Notes, for a later life, that a chunk was written. A fault costs the resumption only.
+     *
+     * @param index of the chunk; its {@link #write} has returned
+     * @param page the digests of the chunk's page, as they travel; asked for once per page
+     */
+    public void claim(int index, Supplier<byte[]> page) {
+        if (state != null) {
+            state.claim(index, page);
+        }
+    }
+
+    /** Where the file will appear. */
+    public Path target() {
+        return target;
+    }
+
+    /**
+     * The stream has so many bytes in all, and all of them are written.
+     *
+     * @throws StoreException if somebody else has changed the file
+     */
+    public void endsAt(long bytes) throws StoreException {
+        try {
+            if (content instanceof SparseFile file) {
+                file.endsAt(bytes);
+            }
+            sizeBytes = bytes;
+        } catch (IOException e) {
+            throw StoreException.of("finish", temporary, e);
+        }
+    }
+
+    /** Writes all readable bytes at {@code position} of the file; the indices of {@code bytes} stay as they are. */
+    public void write(long position, ByteBuf bytes) throws StoreException {
+        checkRange(position, bytes.readableBytes());
+        Path directory = target.getParent();
+        try {
+            if (!hasRoom && directory != null) {
+                checkSpace(directory, String.valueOf(target.getFileName()), sizeBytes);
+                hasRoom = true;
+            }
+            content.write(position, bytes);
+        } catch (IOException e) {
+            throw explain.apply(StoreException.of("write", temporary, e));
+        }
+    }
+
+    /**
+     * Appends {@code length} bytes from {@code position} of the file to {@code into}; they must have been written.
+     *
+     * @throws StoreException also when the finished file was changed since
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        checkRange(position, length);
+        SourceFile whole = received;
+        if (whole != null) {
+            whole.read(position, length, into);
+            return;
+        }
+        try {
+            content.read(position, length, into);
+        } catch (IOException e) {
+            throw StoreException.of("read back", temporary, e);
+        }
+    }
+
+    /**
+     * Gives the file its traits, makes it durable and gives it its name: fsync, rename over whatever has the name, fsync of the directory.
+     * Reading goes on to work afterwards, for neighbours that still need chunks, until {@link #close}. Where the {@link #standing} file is what
+     * was sent, that gets the traits and stays instead.
+     *
+     * @param naming hears of it before
+     * @throws StoreException the file did not get its name
+     */
+    public void finish(FileMetadata traits, CommitListener naming) throws StoreException {
+        finish(traits, naming, CommitGuard.ALWAYS);
+    }
+
+    /** As {@link #finish(FileMetadata, Naming)}, if the file is admitted. */
+    public void finish(FileMetadata traits, CommitListener naming, CommitGuard admission) throws StoreException {
+        try {
+            if (standing.isPresent() && standing.get().isWhole()) {
+                admission.commit(true, () -> {
+                    naming.about(target, standing.get().path(), true);
+                    standing.get().keep(traits);
+                    syncDirectory();
+                });
+                removeTemporary();
+                return;
+            }
+            content.complete();
+            if (tree != null) {
+                appear(tree, naming);
+                return;
+            }
+            FileAttributes.giveNew(temporary, traits, target);
+            channel.force(true);
+            received = SourceFile.received(target, channel, Files.readAttributes(temporary, BasicFileAttributes.class));
+            admission.commit(false, () -> {
+                naming.about(target, temporary, false);
+                takeName();
+                if (state != null) {
+                    state.remove();
+                }
+                syncDirectory();
+            });
+        } catch (IOException e) {
+            throw explain.apply(StoreException.of("finish", target, e));
+        }
+        // What was replaced takes room for as long as it is open.
+        closeStanding();
+    }
+
+    private void appear(DirectoryCopy directory, CommitListener naming) throws IOException {
+        directory.appear(top -> {
+            naming.about(target, top, top.startsWith(StoredName.versions(target)));
+            if (state != null) {
+                state.remove();
+            }
+        });
+        syncDirectory();
+        Files.deleteIfExists(temporary);
+        renamed = true;
+        closeStanding();
+    }
+
+    private void takeName() throws IOException {
+        synchronized (NAMING) {
+            // One may have come meanwhile.
+            requireNoDirectory(target);
+            if (!replaces) {
+                SafeName.requireOwnName(target);
+            }
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+        renamed = true;
+        part.renamed();
+    }
+
+    /**
+     * Gives up the file: closes it and removes the temporary file and the state, if it still is one. Repeated calls do nothing.
+     */
+    public void discard() throws StoreException {
+        closeStanding();
+        removeTemporary();
+    }
+
+    private void closeStanding() throws StoreException {
+        if (standing.isPresent()) {
+            standing.get().close();
+        }
+    }
+
+    private void removeTemporary() throws StoreException {
+        try {
+            if (channel.isOpen() && state != null && !renamed) {
+                state.remove();
+            }
+            // Removed before the lock goes with the channel: afterwards it might be somebody else's file.
+            try {
+                if (channel.isOpen() && !renamed) {
+                    if (tree != null) {
+                        tree.remove();
+                    }
+                    Files.deleteIfExists(temporary);
+                }
+            } finally {
+                if (tree != null) {
+                    tree.close();
+                }
+                part.close();
+            }
+        } catch (IOException e) {
+            throw StoreException.of("remove", temporary, e);
+        }
+    }
+
+    /** Closes an unfinished file for a later life to go on with; removes it if there is nothing to go on with. */
+    public void keep() throws StoreException {
+        if (state == null || state.isEmpty()) {
+            discard();
+        } else {
+            close();
+        }
+    }
+
+    /** Closes a finished file; without {@link #finish} the temporary file stays. Repeated calls do nothing. */
+    @Override
+    public void close() throws StoreException {
+        closeStanding();
+        try {
+            if (state != null) {
+                state.close();
+            }
+            if (tree != null) {
+                tree.close();
+            }
+            part.close();
+        } catch (IOException e) {
+            throw StoreException.of("close", target, e);
+        }
+    }
+
+    private void checkRange(long position, int length) {
+        if (position < 0 || length < 0 || position > sizeBytes - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + target + " of " + sizeBytes + " bytes");
+        }
+    }
+
+    private void syncDirectory() {
+        Path directory = target.getParent();
+        if (directory != null) {
+            DirectorySync.sync(directory, opener);
+        }
+    }
+
+    private static void checkDirectory(Path directory) throws StoreException {
+        String reason = null;
+        if (!Files.exists(directory)) {
+            reason = "it does not exist; create it";
+        } else if (!Files.isDirectory(directory)) {
+            reason = "it is not a directory; choose another";
+        } else if (!Files.isWritable(directory)) {
+            reason = "it cannot be written; change its permissions or choose another";
+        }
+        if (reason != null) {
+            throw new StoreException(
+                    Kind.DIRECTORY_UNUSABLE, "cannot receive into " + directory.toAbsolutePath() + ": " + reason);
+        }
+    }
+
+    /** Refuses a file for which there is too little room. */
+    public static void checkSpace(Path directory, String name, long sizeBytes) throws StoreException {
+        OptionalLong free = FreeSpace.of(directory.toFile());
+        if (free.isPresent() && free.getAsLong() < sizeBytes) {
+            throw new StoreException(
+                    Kind.DISK_FULL,
+                    "disk full: " + name + " needs " + sizeBytes + " bytes, " + directory.toAbsolutePath() + " has "
+                            + free.getAsLong() + "; free some space or choose another receive directory");
+        }
+    }
+}

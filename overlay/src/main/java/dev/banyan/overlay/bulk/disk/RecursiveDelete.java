@@ -1,0 +1,69 @@
+package dev.banyan.overlay.bulk.disk;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
+
+/** Removes directories with all that is in them. Follows no link. Blocking; any thread. */
+public final class RecursiveDelete {
+    private RecursiveDelete() {}
+
+    /** Removes what is there, if anything is. What somebody else removes meanwhile is no error. */
+    public static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path entered, BasicFileAttributes attributes) throws IOException {
+                open(entered);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.deleteIfExists(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                // A directory that its owner may not read: it is opened, and then removed by itself.
+                if (failure instanceof AccessDeniedException && open(file)) {
+                    delete(file);
+                } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                    throw failure;
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path left, @Nullable IOException failure) throws IOException {
+                if (failure != null) {
+                    throw failure;
+                }
+                Files.deleteIfExists(left);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    /** A directory may have come read-only. @return whether its mode was changed */
+    private static boolean open(Path directory) throws IOException {
+        PosixFileAttributeView posix = Files.getFileAttributeView(directory, PosixFileAttributeView.class);
+        if (posix == null
+                || posix.readAttributes().permissions().containsAll(PosixFilePermissions.fromString("rwx------"))) {
+            return false;
+        }
+        posix.setPermissions(PosixFilePermissions.fromString("rwx------"));
+        return true;
+    }
+}

@@ -1,0 +1,176 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes in what peers say; whatever breaks the rules closes their link with a reason and changes nothing else. */
+final class BulkFrameHandler {
+    private final TransferState state;
+
+    BulkFrameHandler(TransferState state) {
+        this.state = state;
+    }
+
+    void read(BulkPeer link, BulkFrame frame) {
+        boolean mayComeFirst = frame instanceof BulkFrame.HaveMap
+                || frame instanceof BulkFrame.PureRelay
+                || frame instanceof BulkFrame.End;
+        Optional<String> fault = link.mapReceived || mayComeFirst
+                ? frame.accept(new Reading(link))
+                : Optional.of("the first frame must be a have-map");
+        fault.ifPresent(reason -> state.protocolError(link, reason));
+    }
+
+    /** Answers with what is wrong with the frame, if anything is. */
+    private final class Reading implements BulkFrame.Visitor<Optional<String>> {
+        private final BulkPeer link;
+
+        Reading(BulkPeer link) {
+            this.link = link;
+        }
+
+        @Override
+        public Optional<String> haveMap(BulkFrame.HaveMap frame) {
+            boolean fits = frame.chunks().size() == state.header.chunkCount()
+                    && frame.pages().size() == state.header.pageCount();
+            if (!fits && !state.header.isStream()) {
+                return Optional.of("a have-map of " + frame.chunks().size() + " chunks and "
+                        + frame.pages().size() + " pages for a file of " + state.header.chunkCount() + " and "
+                        + state.header.pageCount());
+            }
+            link.mapReceived = true;
+            link.peerHas.clear();
+            link.peerHas.or(existing(frame.chunks()));
+            if (link.pureRelay) {
+                link.downstream.addUnsentTo(link.peerHas);
+            } else {
+                // What it was sent and does not show yet is on its way, or being verified.
+                link.downstream.addSentTo(link.peerHas);
+            }
+            link.peerPages.or(frame.pages().toBitSet());
+            link.complete = !link.pureRelay
+                    && fits
+                    && state.end.isKnown()
+                    && frame.chunks().isFull()
+                    && frame.pages().isFull();
+            BitSet toSend = (BitSet) state.chunks.verified().clone();
+            toSend.andNot(link.peerHas);
+            link.downstream.replace(toSend);
+            return Optional.empty();
+        }
+
+        /** A pure relay that does not know the end of the stream speaks of chunks behind it. */
+        private BitSet existing(Bitmap chunks) {
+            BitSet some = chunks.toBitSet();
+            some.clear(state.header.chunkCount(), Math.max(state.header.chunkCount(), some.length()));
+            return some;
+        }
+
+        private boolean isBehindTheFile(int index) {
+            return index >= state.header.chunkCount() && !state.header.isStream();
+        }
+
+        @Override
+        public Optional<String> have(BulkFrame.Have frame) {
+            if (frame.first() < 0 || frame.first() > frame.last() || isBehindTheFile(frame.last())) {
+                return Optional.of("it claims the chunks " + frame.first() + ".." + frame.last() + " of "
+                        + state.header.chunkCount());
+            }
+            int end = Math.min(frame.last() + 1, state.header.chunkCount());
+            for (int index = frame.first(); index < end; index++) {
+                link.peerHas.set(index);
+                link.downstream.remove(index);
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> upstream(BulkFrame.Upstream frame) {
+            link.downstream.push(frame.stripes());
+            link.sentNanos = state.nowNanos;
+            if (frame.stripes().isEmpty()) {
+                state.send(link, new BulkFrame.Stopped(link.downstream.sentBytes()));
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> stopped(BulkFrame.Stopped frame) {
+            if (link.stopsDue == 0) {
+                return Optional.of("it says Stopped, which it was not asked for");
+            }
+            if (frame.sentBytes() < link.receivedBytes || frame.sentBytes() > link.grantedBytes) {
+                return Optional.of("it says it stopped at " + frame.sentBytes() + " bytes, received were "
+                        + link.receivedBytes + ", granted " + link.grantedBytes);
+            }
+            link.stopsDue--;
+            link.grantedBytes = frame.sentBytes();
+            link.settledBytes = frame.sentBytes();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> grant(BulkFrame.Grant frame) {
+            if (frame.bytes() < link.downstream.grantBytes()) {
+                return Optional.of("its grant goes back from " + link.downstream.grantBytes() + " to " + frame.bytes());
+            }
+            if (frame.bytes() - link.downstream.sentBytes() > TransferSettings.WINDOW_BYTES_MAX) {
+                return Optional.of(
+                        "its grant of " + frame.bytes() + " bytes is absurd, sent are " + link.downstream.sentBytes());
+            }
+            link.downstream.grant(frame.bytes());
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> request(BulkFrame.Request frame) {
+            List<Integer> indexes = frame.indexes();
+            if (indexes.isEmpty() || indexes.size() > TransferSettings.REQUEST_WINDOW_MAX) {
+                return Optional.of("it asks for " + indexes.size() + " chunks at once, allowed are 1.."
+                        + TransferSettings.REQUEST_WINDOW_MAX);
+            }
+            int last = -1;
+            for (int index : indexes) {
+                if (index <= last || isBehindTheFile(index)) {
+                    return Optional.of(
+                            "it asks for chunk " + index + " of " + state.header.chunkCount() + " after " + last);
+                }
+                last = index;
+            }
+            indexes.forEach(this::requested);
+            return Optional.empty();
+        }
+
+        private void requested(int index) {
+            link.peerHas.clear(index);
+            link.downstream.notReceived(index);
+            if (state.chunks.isVerified(index)) {
+                link.downstream.add(index);
+                link.downstream.ask(index);
+            }
+        }
+
+        @Override
+        public Optional<String> pagesWanted(BulkFrame.PagesWanted frame) {
+            if (frame.end() < 1 || frame.end() > state.header.pageCount()) {
+                return Optional.of("it wants " + frame.end() + " pages of " + state.header.pageCount());
+            }
+            link.pagesWanted = frame.end();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> pureRelay(BulkFrame.PureRelay frame) {
+            link.pureRelay = true;
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> end(BulkFrame.End frame) {
+            return state.isSource && !state.end.isKnown()
+                    ? Optional.of("it says where the stream ends, which its source does not know yet")
+                    : state.end.heard(frame);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+
+/**
+ * Tells neighbours what this node has verified and the shell how far it is, both gathered for {@code have-interval}. Of stripes
+ * whose upstream this node is a peer is told nothing meanwhile: it gets the chunks themselves.
+ */
+final class ProgressNotifier {
+    /** Ranges told to one peer at a time; the rest waits for the next interval. */
+    private static final int RANGES_MAX = 64;
+
+    private final TransferState state;
+    private long lastFlushNanos;
+    private long toldBytes;
+    private boolean begun;
+
+    ProgressNotifier(TransferState state) {
+        this.state = state;
+    }
+
+    /** Tells what is due. */
+    void update() {
+        if (!begun) {
+            begun = true;
+            lastFlushNanos = state.nowNanos;
+        }
+        if (state.nowNanos < nextWakeNanos()) {
+            return;
+        }
+        lastFlushNanos = state.nowNanos;
+        for (BulkPeer link : state.links.values()) {
+            if (isDue(link)) {
+                flush(state, link);
+            }
+        }
+        if (progressIsDue()) {
+            toldBytes = state.chunks.verifiedBytes();
+            state.emit(new TransferEffect.Progressed(new MemberState.Receiving(toldBytes)));
+        }
+    }
+
+    /** The last word on this node's progress is said: what was gathered until then would take it back. */
+    void progressEnded() {
+        toldBytes = state.chunks.verifiedBytes();
+    }
+
+    long nextWakeNanos() {
+        return anythingIsDue() ? lastFlushNanos + state.settings.haveInterval().toNanos() : TreeProtocol.NEVER;
+    }
+
+    private boolean anythingIsDue() {
+        if (progressIsDue()) {
+            return true;
+        }
+        for (BulkPeer link : state.links.values()) {
+            if (isDue(link)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Tells all who push something now: they may be about to send what this node has. */
+    static void flushToUpstreams(TransferState state) {
+        state.links.values().stream().filter(state::isUpstream).forEach(link -> flush(state, link));
+    }
+
+    /** Tells one peer now. @return whether that was all */
+    static boolean flush(TransferState state, BulkPeer link) {
+        BitSet due = due(state, link);
+        int first = due.nextSetBit(0);
+        for (int ranges = 0; first >= 0 && ranges < RANGES_MAX; ranges++) {
+            int end = endOfRange(state, link, first);
+            state.send(link, new BulkFrame.Have(first, end - 1));
+            link.news.clear(first, end);
+            first = due.nextSetBit(end);
+        }
+        return first < 0;
+    }
+
+    /**
+     * The chunks that the peer is to be told of; not to be changed. There may be thousands that it gets itself, and this is asked at each turn, so nobody goes
+     * through them one by one.
+     */
+    private static BitSet due(TransferState state, BulkPeer link) {
+        if (link.news.isEmpty() || !link.downstream.isOn()) {
+            return link.news;
+        }
+        BitSet due = new BitSet();
+        if (!link.downstream.pushesAll()) {
+            due.or(link.news);
+            due.andNot(link.downstream.ofPushedStripes(state.header.chunkCount()));
+        }
+        return due;
+    }
+
+    /** Repeats what was told where that joins two ranges: stripes come side by side, but not at the same time. */
+    private static int endOfRange(TransferState state, BulkPeer link, int first) {
+        return state.pureRelay
+                ? link.news.nextClearBit(first)
+                : state.chunks.verified().nextClearBit(first);
+    }
+
+    private boolean progressIsDue() {
+        return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != toldBytes;
+    }
+
+    private boolean isDue(BulkPeer link) {
+        return !due(state, link).isEmpty();
+    }
+}

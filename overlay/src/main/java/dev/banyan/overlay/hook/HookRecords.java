@@ -1,0 +1,113 @@
+package dev.banyan.overlay.hook;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.banyan.overlay.bulk.disk.Digests;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The notes of one node, a file for each: {@code NAME-TRANSFER.json}, both as digests. Of each name there is one that has ended at most, besides those
+ * that are owed. Blocking; any thread.
+ */
+final class HookRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
+    private static final String SUFFIX = ".json";
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .addModule(new Jdk8Module())
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+
+    private final Path directory;
+
+    /** @param directory made when the first note is written */
+    HookRecords(Path directory) {
+        this.directory = directory;
+    }
+
+    private Path fileOf(String target, String transfer) {
+        return directory.resolve(Digests.token(target) + "-" + Digests.token(transfer) + SUFFIX);
+    }
+
+    /** Waits until the note is on disk. */
+    void write(HookRecord note) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        Path file = fileOf(note.target(), note.transfer());
+        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        try (FileChannel channel = FileChannel.open(
+                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.wrap(MAPPER.writeValueAsBytes(note));
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    void remove(HookRecord note) {
+        try {
+            Files.deleteIfExists(fileOf(note.target(), note.transfer()));
+        } catch (IOException e) {
+            LOG.warn("the note of a hook for {} stays: {}", note.target(), e.toString());
+        }
+    }
+
+    Optional<HookRecord> find(String target, String transfer) {
+        return read(fileOf(target, transfer));
+    }
+
+    /** Those of a name. */
+    List<HookRecord> of(String target) {
+        return all(Digests.token(target) + "-*" + SUFFIX);
+    }
+
+    List<HookRecord> all() {
+        return all("*" + SUFFIX);
+    }
+
+    private List<HookRecord> all(String pattern) {
+        List<HookRecord> notes = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
+            files.forEach(file -> read(file).ifPresent(notes::add));
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.error("it is not known which hooks are owed: {} cannot be read: {}", directory, e.toString());
+        }
+        return notes;
+    }
+
+    private static Optional<HookRecord> read(Path file) {
+        try {
+            HookRecord note = MAPPER.readValue(Files.readAllBytes(file), HookRecord.class);
+            if (note.format() != HookRecord.FORMAT) {
+                throw new IOException(
+                        "it has the format " + note.format() + ", this Banyan reads " + HookRecord.FORMAT);
+            }
+            return Optional.of(note);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            LOG.error("a hook may be owed that does not run: {} cannot be read: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+}

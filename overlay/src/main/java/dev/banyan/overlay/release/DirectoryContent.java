@@ -1,0 +1,190 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The stream of a directory, read from its table and from the files themselves. A file that has another size or time than the table says is no part
+ * of it any more, and reading fails.
+ */
+final class DirectoryContent implements SourceContent {
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    /** The steps in which file systems count time: CIFS, exFAT, and ext3. */
+    private static final List<Duration> CLOCKS =
+            List.of(Duration.ofNanos(100), Duration.ofMillis(10), Duration.ofSeconds(1));
+
+    private final Path root;
+    private final FileChannel table;
+    private final long tableBytes;
+    private final long contentBytes;
+    private final ManifestIndex index;
+    private final FileOpener opener;
+    private final Keeping keeping;
+
+    /** What happens when a directory that was received before is what was sent again. */
+    @FunctionalInterface
+    interface Keeping {
+        void keep() throws IOException;
+    }
+
+    private DirectoryContent(
+            Path root, FileChannel table, ManifestIndex index, long contentBytes, FileOpener opener, Keeping keeping) {
+        this.root = root;
+        this.table = table;
+        this.tableBytes = index.tableBytes();
+        this.contentBytes = contentBytes;
+        this.opener = opener;
+        this.keeping = keeping;
+        this.index = index;
+    }
+
+    private static ManifestReader.Bytes bytesOf(FileChannel table) {
+        return (position, length, into) -> Positional.read(table, position, length, into);
+    }
+
+    /** A directory that has just arrived, whose table was checked then; the table is closed with this. */
+    static DirectoryContent arrived(
+            Path root, FileChannel table, ManifestIndex checked, long contentBytes, FileOpener opener) {
+        return new DirectoryContent(root, table, checked.in(bytesOf(table)), contentBytes, opener, () -> {});
+    }
+
+    /**
+     * A directory as its table says.
+     *
+     * @param table is closed with this, or if this fails
+     * @param contentBytes of all files together
+     */
+    static DirectoryContent of(Path root, FileChannel table, long contentBytes, FileOpener opener, Keeping keeping)
+            throws StoreException {
+        try {
+            ManifestIndex index = ManifestIndex.of(bytesOf(table), table.size(), contentBytes);
+            return new DirectoryContent(root, table, index, contentBytes, opener, keeping);
+        } catch (IOException e) {
+            StoreException failure = StoreException.of("read the table of", root, e);
+            try {
+                table.close();
+            } catch (IOException again) {
+                failure.addSuppressed(again);
+            }
+            throw failure;
+        }
+    }
+
+    @Override
+    public Path path() {
+        return root;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return tableBytes + contentBytes;
+    }
+
+    @Override
+    public FileMetadata traits() {
+        return FileMetadata.UNKNOWN; // The table says them.
+    }
+
+    long tableBytes() {
+        return tableBytes;
+    }
+
+    ManifestIndex index() {
+        return index;
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        if (position < 0 || length < 0 || position > sizeBytes() - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + root + " of " + sizeBytes() + " bytes");
+        }
+        int head = (int) Math.max(0, Math.min(length, tableBytes - position));
+        try {
+            Positional.read(table, position, head, into);
+            index.pieces(
+                    position + head - tableBytes,
+                    length - head,
+                    (file, at, offset, count) -> read(file, at, count, into));
+        } catch (IOException e) {
+            throw StoreException.of("read", root, e);
+        }
+    }
+
+    private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
+        Path path = root.resolve(RawNames.toPath(file.path()));
+        try (FileChannel channel = opener.open(path, READ)) {
+            try {
+                Positional.read(channel, position, length, into);
+            } finally {
+                // After reading: a change meanwhile must not go out as if it were the file.
+                checkUnchanged(file, path);
+            }
+        } catch (NoSuchFileException e) {
+            throw changed(file, "it was removed or renamed");
+        }
+    }
+
+    private void checkUnchanged(ManifestEntry file, Path path) throws IOException {
+        BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (now.size() != file.sizeBytes()) {
+            throw changed(file, "it had " + file.sizeBytes() + " bytes, now " + now.size());
+        }
+        if (!isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
+            throw changed(file, "it was written at " + now.lastModifiedTime());
+        }
+    }
+
+    /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */
+    static boolean isTimeOf(Instant told, Instant now) {
+        return now.equals(told)
+                || CLOCKS.stream()
+                        .anyMatch(tick -> now.getNano() % tick.toNanos() == 0
+                                && !now.isAfter(told)
+                                && now.plus(tick).isAfter(told));
+    }
+
+    private StoreException changed(ManifestEntry file, String how) {
+        return new StoreException(
+                Kind.SOURCE_CHANGED,
+                "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + how
+                        + "; send it again when nobody writes to it");
+    }
+
+    @Override
+    public void keep(FileMetadata traits) throws StoreException {
+        try {
+            keeping.keep();
+        } catch (IOException e) {
+            throw StoreException.of("keep", root, e);
+        }
+    }
+
+    @Override
+    public void close() throws StoreException {
+        try {
+            table.close();
+        } catch (IOException e) {
+            throw StoreException.of("close the table of", root, e);
+        }
+    }
+}

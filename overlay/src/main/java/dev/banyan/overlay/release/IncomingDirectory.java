@@ -1,0 +1,377 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.bulk.disk.SparseFile;
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A directory that comes in. Until all of its table is there, everything is written to the stream file, each chunk at its place. Then the contents are moved
+ * into their files, and later chunks go there directly, so a release needs its size on disk once.
+ *
+ * <p>No link is made before the last byte has come, and every directory is made here, so nothing is written elsewhere.
+ */
+final class IncomingDirectory implements DirectoryCopy {
+    private static final int PART_BYTES = 1 << 20;
+    /** Contents that are on disk twice while they are moved, or a single chunk. */
+    private static final int MOVE_BYTES = 1 << 20;
+
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    private final TransferHeader header;
+    private final Release release;
+    private final Path holder;
+    private final Path root;
+    private final FileChannel streamFile;
+    private final SparseFile stream;
+    private final boolean ownersAllowed;
+    private final Landing landing;
+    private final FileOpener opener;
+    private final RecursiveSync sync;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    /** Chunks that came before the table was whole. */
+    private final BitSet inStream;
+
+    /** Chunks that this life of the node has written into their files. */
+    private final BitSet inFiles = new BitSet();
+
+    private @Nullable ManifestIndex index;
+    /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
+    private @Nullable IOException moveFailure;
+
+    private @Nullable ChunkFile landed;
+    /** It was given up, and what came of it is gone, or some of it. */
+    private boolean removed;
+    /** Its files get the modes that they keep. */
+    private volatile boolean finishing;
+
+    /** What happens with the directory when it is whole. */
+    @FunctionalInterface
+    interface Landing {
+        /**
+         * Gives the directory its name.
+         *
+         * @param holder of all that was made, to be moved
+         * @param withOwners whether files have got the owners of the originals
+         * @return its stream from now on
+         */
+        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners) throws IOException;
+    }
+
+    /**
+     * @param holder for the table and the tree
+     * @param there chunks that an earlier life says it has written; they are compared one by one, wherever they are
+     * @param ownersAllowed whether files may get the owners of the originals, if this node can give them
+     */
+    IncomingDirectory(
+            TransferHeader header,
+            Path holder,
+            FileChannel streamFile,
+            BitSet there,
+            boolean ownersAllowed,
+            Landing landing,
+            FileOpener opener)
+            throws IOException {
+        this.header = header;
+        this.release = header.release().orElseThrow();
+        this.holder = holder;
+        this.root = Versions.treeIn(holder);
+        this.streamFile = streamFile;
+        this.ownersAllowed = ownersAllowed;
+        this.landing = landing;
+        this.opener = opener;
+        this.sync = new RecursiveSync(root, opener);
+        this.inStream = (BitSet) there.clone();
+        this.stream = new SparseFile(streamFile, header.fileBytes());
+        if (streamFile.size() > 0 && isTableRight()) {
+            index = placed();
+        } else {
+            RecursiveDelete.delete(holder); // Without the table nobody knows what it is.
+        }
+    }
+
+    @Override
+    public void write(long position, ByteBuf bytes) throws IOException {
+        int chunk = (int) (position / header.chunkBytes());
+        boolean mayPlace = false;
+        lock.readLock().lock();
+        try {
+            requireIntact();
+            ManifestIndex known = index;
+            if (known != null) {
+                place(known, position, bytes);
+            } else {
+                stream.write(position, bytes);
+                synchronized (inStream) {
+                    inStream.set(chunk);
+                    mayPlace = position < release.tableBytes() && hasWholeTable();
+                }
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
+        if (mayPlace) {
+            lock.writeLock().lock();
+            try {
+                placeIfPossible();
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }
+    }
+
+    private boolean hasWholeTable() {
+        return inStream.nextClearBit(0) >= (release.tableBytes() + header.chunkBytes() - 1) / header.chunkBytes();
+    }
+
+    /** Once the table is right, what has come of the contents goes to its place. */
+    private void placeIfPossible() throws IOException {
+        requireIntact();
+        if (index == null && hasWholeTable() && isTableRight()) {
+            try {
+                index = placed();
+            } catch (IOException e) {
+                moveFailure = e;
+                throw e;
+            }
+        }
+    }
+
+    private void requireIntact() throws IOException {
+        if (moveFailure != null) {
+            throw moveFailure;
+        }
+    }
+
+    private ManifestIndex placed() throws IOException {
+        ManifestIndex known =
+                ManifestIndex.of(stream::read, release.tableBytes(), header.fileBytes() - release.tableBytes());
+        boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
+        new Skeleton(holder, known).make();
+        if (isNew) {
+            moveContents(known);
+        }
+        stream.truncate(release.tableBytes());
+        return known;
+    }
+
+    /**
+     * Works from the end and shortens the stream file on the way. In an update it holds nearly the whole release by now: the chunks of the
+     * previous version are reused before the table, which has changed, arrives.
+     */
+    private void moveContents(ManifestIndex known) throws IOException {
+        int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
+        ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(header.chunkBytes(), header.chunkBytes());
+        try {
+            for (int last = inStream.length() - 1; last >= 0; ) {
+                int first = Math.max(0, last + 1 - step);
+                for (int next = first; next <= last; next++) {
+                    if (inStream.get(next)) {
+                        stream.read(header.chunkOffset(next), header.chunkLength(next), chunk.clear());
+                        place(known, header.chunkOffset(next), chunk);
+                    }
+                }
+                stream.truncate(Math.max(release.tableBytes(), header.chunkOffset(first)));
+                last = inStream.previousSetBit(first - 1);
+            }
+        } finally {
+            chunk.release();
+        }
+    }
+
+    private boolean isTableRight() throws IOException {
+        MessageDigest digest = Digests.sha256();
+        ByteBuf part = PooledByteBufAllocator.DEFAULT.heapBuffer(PART_BYTES, PART_BYTES);
+        try {
+            for (long at = 0; at < release.tableBytes(); at += PART_BYTES) {
+                int length = (int) Math.min(PART_BYTES, release.tableBytes() - at);
+                stream.read(at, length, part.clear());
+                digest.update(part.array(), part.arrayOffset(), length);
+            }
+        } finally {
+            part.release();
+        }
+        return HexFormat.of().formatHex(digest.digest()).equals(release.version());
+    }
+
+    private void place(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
+        int length = bytes.readableBytes();
+        int head = (int) Math.max(0, Math.min(length, release.tableBytes() - position));
+        if (head > 0) {
+            requireSameTable(position, bytes.slice(bytes.readerIndex(), head));
+        }
+        known.pieces(position + head - release.tableBytes(), length - head, (file, at, offset, count) -> {
+            Path path = pathOf(file);
+            try (FileChannel channel = PrivateFile.open(path, opener)) {
+                SparseFile content = new SparseFile(channel, file.sizeBytes());
+                content.write(at, bytes.slice(bytes.readerIndex() + head + offset, count));
+                if (count == file.sizeBytes()) {
+                    content.complete();
+                }
+            }
+            if (at + count == file.sizeBytes()) {
+                DirectoryFinisher.giveTraitsEarly(file, path);
+            }
+        });
+        synchronized (inFiles) {
+            inFiles.set((int) (position / header.chunkBytes()));
+        }
+        sync.wrote(length);
+    }
+
+    /** The paths in the table were checked: it must not become another one. */
+    private void requireSameTable(long position, ByteBuf bytes) throws IOException {
+        int length = bytes.readableBytes();
+        ByteBuf known = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+        try {
+            stream.read(position, length, known);
+            if (!known.equals(bytes)) {
+                throw ManifestReader.damaged("its source sends another one under the same version");
+            }
+        } finally {
+            known.release();
+        }
+    }
+
+    private Path pathOf(ManifestEntry file) {
+        return root.resolve(RawNames.toPath(file.path()));
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws IOException {
+        lock.readLock().lock();
+        try {
+            requireIntact();
+            ChunkFile whole = landed;
+            ManifestIndex known = index;
+            if (whole != null) {
+                whole.read(position, length, into);
+            } else if (known == null) {
+                stream.read(position, length, into);
+            } else {
+                int head = (int) Math.max(0, Math.min(length, release.tableBytes() - position));
+                stream.read(position, head, into);
+                known.pieces(
+                        position + head - release.tableBytes(),
+                        length - head,
+                        (file, at, offset, count) -> read(file, at, count, into));
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
+        Path path = pathOf(file);
+        if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileNotFoundException(path + " is not there any more");
+        }
+        try (FileChannel channel = openToRead(path)) {
+            new SparseFile(channel, file.sizeBytes()).read(position, length, into);
+        }
+    }
+
+    private FileChannel openToRead(Path path) throws IOException {
+        try {
+            return opener.open(path, READ);
+        } catch (AccessDeniedException e) {
+            if (finishing) {
+                throw e;
+            }
+            // An earlier life was about to finish, and nobody may read the original.
+            return PrivateFile.open(path, opener);
+        }
+    }
+
+    @Override
+    public void complete() throws IOException {
+        if (index == null) {
+            throw new IOException("its table is not the one that its source has named");
+        }
+    }
+
+    @Override
+    public void appear(BeforeName beforeName) throws IOException {
+        ManifestIndex known = index;
+        if (known == null) {
+            throw new IllegalStateException(header.id() + " is not complete");
+        }
+        finishing = true;
+        boolean withOwners = release.withOwners() && ownersAllowed && Owners.canBeGiven(holder);
+        new DirectoryFinisher(root, known, withOwners, opener)
+                .finish((file, contentAt) -> !withOwners && cameAtOnce(file, contentAt));
+        sync.await(known);
+        try (FileChannel table = PrivateFile.open(Versions.tableIn(holder), opener)) {
+            long done = 0;
+            while (done < release.tableBytes()) {
+                done += streamFile.transferTo(done, release.tableBytes() - done, table.position(done));
+            }
+            table.truncate(done);
+            table.force(true);
+        }
+        lock.writeLock().lock();
+        try {
+            if (removed) {
+                throw new IOException(header.id() + " was given up");
+            }
+            beforeName.about(root);
+            landed = landing.land(holder, known, withOwners);
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Whether a single chunk has brought the whole file, in this life of the node. */
+    private boolean cameAtOnce(ManifestEntry file, long contentAt) {
+        long from = release.tableBytes() + contentAt;
+        long chunk = from / header.chunkBytes();
+        synchronized (inFiles) {
+            return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && inFiles.get((int) chunk);
+        }
+    }
+
+    @Override
+    public void remove() throws IOException {
+        lock.writeLock().lock();
+        try {
+            if (landed == null) {
+                removed = true;
+                RecursiveDelete.delete(holder);
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        ChunkFile whole = landed;
+        if (whole != null) {
+            whole.close();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.release;
+
+import java.time.Instant;
+
+/**
+ * One line of the table of a directory.
+ *
+ * @param path below the directory, as {@link RawNames raw} bytes with '/' in between; empty for the directory itself
+ * @param mode POSIX bits, 0..07777; -1 where the source has none
+ * @param modified when it was last modified
+ * @param sizeBytes of a file; 0 for all else
+ * @param target of a link, raw: what a symbolic link says; of a hard link the path of the file that comes first
+ * @param owner name or number of the user; empty if it is not sent
+ * @param group name or number of the group; empty if it is not sent
+ */
+record ManifestEntry(
+        Kind kind, String path, int mode, Instant modified, long sizeBytes, String target, String owner, String group) {
+    /** What it is; the order is that of the numbers in the table. */
+    enum Kind {
+        DIRECTORY,
+        FILE,
+        SYMBOLIC_LINK,
+        HARD_LINK
+    }
+
+    /** The path of the directory that it is in. */
+    String parent() {
+        return parentOf(path);
+    }
+
+    static String parentOf(String path) {
+        int slash = path.lastIndexOf('/');
+        return slash < 0 ? "" : path.substring(0, slash);
+    }
+
+    /** Its path for messages. */
+    String text() {
+        return path.isEmpty() ? "." : RawNames.text(path);
+    }
+}

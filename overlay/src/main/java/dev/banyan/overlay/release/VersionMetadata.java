@@ -1,0 +1,109 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end with {@code before}.
+ *
+ * @param format of this file
+ * @param version SHA-256 of the table
+ * @param transfer that brought it
+ * @param source node that sent it
+ * @param contentBytes of all files together
+ * @param entries names in it
+ * @param keepVersions previous versions to keep while this one is current
+ * @param withOwners whether files have the owners of the originals
+ * @param before table digest of the version that this one replaced; empty if there was none
+ * @param content content ID; empty if unknown
+ * @param beforeContent content ID of the version that this one replaced; empty if unknown
+ * @param sentMillis clock reading of the release; 0 if unknown
+ * @param forAll whether the release was addressed to all members
+ */
+record VersionMetadata(
+        int format,
+        String version,
+        String transfer,
+        String source,
+        long contentBytes,
+        int entries,
+        int keepVersions,
+        boolean withOwners,
+        String before,
+        String content,
+        String beforeContent,
+        long sentMillis,
+        boolean forAll) {
+    static final int FORMAT = 1;
+
+    VersionMetadata {
+        Release.requireDigest(version);
+        Objects.requireNonNull(transfer, "transfer");
+        Objects.requireNonNull(source, "source");
+        Objects.requireNonNull(before, "before");
+        content = Objects.requireNonNullElse(content, "");
+        beforeContent = Objects.requireNonNullElse(beforeContent, "");
+    }
+
+    /** Of a version that has just arrived and has replaced nothing yet. */
+    static VersionMetadata of(TransferHeader header, String content, int entries, boolean withOwners) {
+        Release release = header.release().orElseThrow();
+        return new VersionMetadata(
+                FORMAT,
+                release.version(),
+                header.id().toString(),
+                header.id().source(),
+                header.fileBytes() - release.tableBytes(),
+                entries,
+                release.keepVersions(),
+                withOwners,
+                "",
+                content,
+                "",
+                release.sentAt(),
+                header.isForAll());
+    }
+
+    static VersionMetadata read(Path file) throws IOException {
+        VersionMetadata about = JsonFile.read(file, VersionMetadata.class);
+        JsonFile.requireFormat(about.format(), FORMAT);
+        return about;
+    }
+
+    VersionId id() {
+        return new VersionId(version, content);
+    }
+
+    Optional<VersionId> replaced() {
+        return before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
+    }
+
+    Version asVersion(int number, long lastUseMillis) {
+        ReleaseStamp released = new ReleaseStamp(sentMillis, transfer);
+        return new Version(number, id(), replaced(), released, forAll, keepVersions, lastUseMillis);
+    }
+
+    VersionMetadata with(String contentId, Optional<VersionId> replaced) {
+        return new VersionMetadata(
+                format,
+                version,
+                transfer,
+                source,
+                contentBytes,
+                entries,
+                keepVersions,
+                withOwners,
+                replaced.map(VersionId::manifest).orElse(""),
+                contentId,
+                replaced.map(VersionId::content).orElse(""),
+                sentMillis,
+                forAll);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.banyan.overlay.release.core;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What the members of a group report about one directory name. Immutable. */
+public final class VersionSurvey {
+    private final SortedMap<String, History> members = new TreeMap<>();
+    private final SortedSet<String> older;
+    /** Content IDs by the transfer that delivered them. */
+    private final SortedMap<String, VersionId> delivered = new TreeMap<>();
+
+    /**
+     * @param reported the history of every member that answered
+     * @param older members that run a Banyan without content IDs
+     */
+    public VersionSurvey(SortedMap<String, History> reported, Collection<String> older) {
+        this.older = new TreeSet<>(older);
+        reported.values().stream()
+                .flatMap(history -> history.versions().stream())
+                .filter(version -> version.id().isExact())
+                .forEach(version -> delivered.put(version.released().transfer(), version.id()));
+        reported.forEach((member, history) -> members.put(member, identified(history)));
+    }
+
+    /** One transfer delivers the same bytes to all, so a copy without a content ID shares that of any other copy from its transfer. */
+    private History identified(History history) {
+        List<Version> versions = history.versions().stream()
+                .map(version -> {
+                    VersionId exact = delivered.get(version.released().transfer());
+                    return exact != null && exact.matches(version.id()) ? version.identifiedAs(exact) : version;
+                })
+                .toList();
+        return new History(versions, history.currentNumber(), history.applied(), history.goodNumbers());
+    }
+
+    /** The history of a member, with content IDs wherever the group knows them; empty if it did not answer. */
+    public History of(String member) {
+        return members.getOrDefault(member, History.EMPTY);
+    }
+
+    List<String> members() {
+        return List.copyOf(members.keySet());
+    }
+
+    boolean isOlder(String member) {
+        return older.contains(member);
+    }
+
+    boolean hasOlder() {
+        return !older.isEmpty();
+    }
+
+    Stream<Version> versions() {
+        return members.values().stream().flatMap(history -> history.versions().stream());
+    }
+}
