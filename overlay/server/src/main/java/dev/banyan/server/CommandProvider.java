@@ -1,15 +1,15 @@
 package dev.banyan.server;
 
+import dev.banyan.server.cli.help.CommandGroup;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** Adds commands to {@link Main} from another module. Implementations are found with {@link java.util.ServiceLoader}. */
 public interface CommandProvider {
     /**
-     * Returns picocli command classes by command name, in the order of the help. A class may declare a constructor that takes the
-     * {@link dev.banyan.server.cli.Console}.
+     * Returns the commands, which the help lists under their own heading. A command class may declare a constructor that takes
+     * the {@link dev.banyan.server.cli.Console}.
      */
-    Map<String, Class<?>> commands();
+    CommandGroup commands();
 
     /**
      * Loads the classes that these commands need in the class archive. See {@link ClassArchiveWarmup}.

@@ -34,14 +34,14 @@ import dev.banyan.server.cli.TransfersCommand;
 import dev.banyan.server.cli.TreeCommand;
 import dev.banyan.server.cli.VersionCommand;
 import dev.banyan.server.cli.WhyCommand;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.banyan.server.cli.help.CommandGroup;
+import dev.banyan.server.cli.help.HelpText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,35 +49,23 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The {@code banyan} command: its options hold for every command below it. */
+/** The {@code banyan} command: its options apply to every subcommand. */
 @Command(
         name = "banyan",
-        description = "Distributes files from one machine to many through a tree of the receivers themselves.",
+        description = "Distribute files, messages and state to many machines.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = VersionCommand.class,
-        sortOptions = false,
-        usageHelpAutoWidth = true,
-        synopsisSubcommandLabel = "COMMAND",
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:done",
-            "1:failed; one line on stderr says why",
-            "2:wrong usage or configuration",
-            "130:interrupted (Ctrl-C) before it was done"
-        })
+        exitCodeList = {"0:success", "1:failure", "2:invalid usage or settings", "130:interrupted"})
 public final class Main implements Runnable {
-    /** In the order of the help. */
-    private static final Map<String, Class<?>> COMMANDS = commands();
-
-    /** Picocli refuses less. */
-    private static final int USAGE_WIDTH_MIN = 55;
+    /** The commands of this module, in the order of the help. */
+    private static final List<CommandGroup> GROUPS = ownGroups();
 
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
             scope = ScopeType.INHERIT,
-            description = "Log to stderr: ${COMPLETION-CANDIDATES} (default: warn; of node: info).")
+            description = "Log to stderr: ${COMPLETION-CANDIDATES} (default: warn; info for 'node').")
     private @Nullable LogLevel logLevel;
 
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show the stack trace when a command fails.")
@@ -89,37 +77,40 @@ public final class Main implements Runnable {
 
     public Main() {}
 
-    private static Map<String, Class<?>> commands() {
-        Map<String, Class<?>> commands = new LinkedHashMap<>();
-        commands.put("node", NodeCommand.class);
-        commands.put("send", SendCommand.class);
-        commands.put("receive", ReceiveCommand.class);
-        commands.put("releases", ReleasesCommand.class);
-        commands.put("rollback", RollbackCommand.class);
-        commands.put("get", GetCommand.class);
-        commands.put("preload", PreloadCommand.class);
-        commands.put("store", StoreCommand.class);
-        commands.put("mirror", MirrorCommand.class);
-        commands.put("publish", PublishCommand.class);
-        commands.put("subscribe", SubscribeCommand.class);
-        commands.put("members", MembersCommand.class);
-        commands.put("state", StateCommand.class);
-        commands.put("ask", AskCommand.class);
-        commands.put("answer", AnswerCommand.class);
-        commands.put("console", ConsoleCommand.class);
-        commands.put("status", StatusCommand.class);
-        commands.put("doctor", DoctorCommand.class);
-        commands.put("tree", TreeCommand.class);
-        commands.put("why", WhyCommand.class);
-        commands.put("transfers", TransfersCommand.class);
-        commands.put("limits", LimitsCommand.class);
-        commands.put("reload", ReloadCommand.class);
-        commands.put("journal", JournalCommand.class);
-        commands.put("leave", LeaveCommand.class);
-        commands.put("ca", CaCommand.class);
-        commands.put("completion", CompletionCommand.class);
-        commands.put("version", VersionCommand.class);
-        return Collections.unmodifiableMap(commands);
+    private static List<CommandGroup> ownGroups() {
+        return List.of(
+                new CommandGroup("Set up and run nodes")
+                        .with("node", NodeCommand.class)
+                        .with("reload", ReloadCommand.class)
+                        .with("limits", LimitsCommand.class)
+                        .with("leave", LeaveCommand.class)
+                        .with("ca", CaCommand.class)
+                        .with("completion", CompletionCommand.class)
+                        .with("version", VersionCommand.class),
+                new CommandGroup("Distribute files")
+                        .with("send", SendCommand.class)
+                        .with("receive", ReceiveCommand.class)
+                        .with("transfers", TransfersCommand.class)
+                        .with("releases", ReleasesCommand.class)
+                        .with("rollback", RollbackCommand.class)
+                        .with("get", GetCommand.class)
+                        .with("preload", PreloadCommand.class)
+                        .with("store", StoreCommand.class)
+                        .with("mirror", MirrorCommand.class),
+                new CommandGroup("Exchange messages and state")
+                        .with("publish", PublishCommand.class)
+                        .with("subscribe", SubscribeCommand.class)
+                        .with("state", StateCommand.class)
+                        .with("ask", AskCommand.class)
+                        .with("answer", AnswerCommand.class),
+                new CommandGroup("Monitor and troubleshoot")
+                        .with("status", StatusCommand.class)
+                        .with("members", MembersCommand.class)
+                        .with("tree", TreeCommand.class)
+                        .with("why", WhyCommand.class)
+                        .with("journal", JournalCommand.class)
+                        .with("doctor", DoctorCommand.class)
+                        .with("console", ConsoleCommand.class));
     }
 
     /** Runs the command and ends the JVM with its exit code. */
@@ -146,43 +137,60 @@ public final class Main implements Runnable {
             code = Failures.show(console, e, showsStackTraces());
         }
         if (code == ExitCode.OK && console.outFailed() && !console.readerHasGone()) {
-            console.error("the result could not be written to stdout");
+            console.error("cannot write the result to stdout");
             return ExitCode.FAILED;
         }
         return code;
     }
 
-    /** Returns the commands of this module and of every {@link CommandProvider}, by name. */
-    public static Map<String, Class<?>> allCommands() {
-        Map<String, Class<?>> all = new LinkedHashMap<>(COMMANDS);
-        ServiceLoader.load(CommandProvider.class).forEach(provider -> all.putAll(provider.commands()));
+    /** Returns the commands of this module and of every {@link CommandProvider}, in the order of the help. */
+    public static List<CommandGroup> groups() {
+        List<CommandGroup> all = new ArrayList<>(GROUPS);
+        for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
+            all.add(provider.commands());
+        }
         return all;
     }
 
     /** Inspecting every command with picocli would take most of a short command's run time, so only the named one is registered. */
-    private static Map<String, Class<?>> needed(String... args) {
+    private static List<CommandGroup> needed(String... args) {
         if (args.length == 0 || args[0].equals("completion")) {
-            return allCommands();
+            return groups();
         }
-        Map<String, Class<?>> known = COMMANDS.containsKey(args[0]) ? COMMANDS : allCommands();
-        Class<?> named = known.get(args[0]);
-        return named == null ? known : Map.of(args[0], named);
+        List<CommandGroup> own = only(args[0], GROUPS);
+        if (!own.isEmpty()) {
+            return own;
+        }
+        List<CommandGroup> all = groups();
+        List<CommandGroup> provided = only(args[0], all);
+        return provided.isEmpty() ? all : provided;
+    }
+
+    private static List<CommandGroup> only(String name, List<CommandGroup> groups) {
+        for (CommandGroup group : groups) {
+            Class<?> type = group.commands().get(name);
+            if (type != null) {
+                return List.of(new CommandGroup(group.heading()).with(name, type));
+            }
+        }
+        return List.of();
     }
 
     /** Returns the command line with all commands, which write to {@code console}. */
     public static CommandLine commandLine(Console console, Main main) {
-        return commandLine(console, main, allCommands());
+        return commandLine(console, main, groups());
     }
 
-    private static CommandLine commandLine(Console console, Main main, Map<String, Class<?>> commands) {
+    private static CommandLine commandLine(Console console, Main main, List<CommandGroup> groups) {
         CommandLine commandLine = new CommandLine(main, new ConsoleFactory(console));
-        commands.forEach(commandLine::addSubcommand);
+        for (CommandGroup group : groups) {
+            group.commands().forEach(commandLine::addSubcommand);
+        }
+        HelpText.install(commandLine, console, groups);
         commandLine
                 // Topics and files may begin with @.
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setColorScheme(Help.defaultColorScheme(console.colour() ? Help.Ansi.ON : Help.Ansi.OFF))
-                .setUsageHelpWidth(Math.max(USAGE_WIDTH_MIN, console.columns()))
                 .setOut(console.outWriter())
                 .setErr(console.errWriter())
                 .setExecutionStrategy(parsed -> {
@@ -215,7 +223,7 @@ public final class Main implements Runnable {
         return verbose || (logLevel != null && logLevel.showsStackTraces());
     }
 
-    /** Without a command there is nothing to do. */
+    /** Runs only if no subcommand was given. */
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "no command given");

@@ -2,6 +2,7 @@ package dev.banyan.server;
 
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.help.ManualPage;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -24,28 +25,28 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 
 /**
- * Writes what packages have beside the jars, whenever Maven makes them: the manual page, the completion for bash, the changelog that Debian asks
- * for, and the name of the build.
+ * Generates the files that packages ship besides the jars: the manual page, the bash completion script, the Debian changelog
+ * and the build ID. Maven runs it.
  */
 public final class PackageFiles {
     private static final int BUILD_NAME_BYTES = 8;
 
-    /** Where the header of gzip says how hard the writer tried (RFC 1952, XFL). */
+    /** Offset of the compression level in the gzip header (RFC 1952, XFL). */
     private static final int GZIP_EFFORT = 8;
 
     private static final byte GZIP_EFFORT_BEST = 2;
 
     private PackageFiles() {}
 
-    /** @param args the directory to write to, when the release was made (ISO 8601), and the maintainer as "NAME <ADDRESS>" */
+    /** Takes the output directory, the release time (ISO 8601) and the maintainer as {@code NAME <ADDRESS>}. */
     public static void main(String[] args) throws IOException {
         Path directory = Files.createDirectories(Path.of(args[0]));
-        Console nobody = new Console(
+        Console discarded = new Console(
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
                 new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
-        CommandLine commandLine = Main.commandLine(nobody, new Main());
-        // Shells read it, nobody runs it.
+        CommandLine commandLine = Main.commandLine(discarded, new Main());
+        // The script is sourced, not executed.
         Files.writeString(
                 directory.resolve("banyan"),
                 AutoComplete.bash("banyan", commandLine).replaceFirst("^#!.*\n", ""));
@@ -78,11 +79,11 @@ public final class PackageFiles {
         Files.write(file, bytes);
     }
 
-    /** The same for the same classes and resources. */
+    /** Returns a digest of all classes and resources. */
     private static String buildName(String classPath) throws IOException {
         MessageDigest digest = sha256();
         try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-            for (String entry : classPath.split(File.pathSeparator)) {
+            for (String entry : classPath.split(File.pathSeparator, -1)) {
                 try (Stream<Path> files = Files.walk(Path.of(entry))) {
                     for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                         Files.copy(file, out);
@@ -101,7 +102,7 @@ public final class PackageFiles {
         }
     }
 
-    /** Debian wants it, and looks at the header for it. */
+    /** Debian policy requires maximum compression, and lintian checks the header for it. */
     private static final class BestCompression extends GZIPOutputStream {
         BestCompression(OutputStream out) throws IOException {
             super(out);

@@ -192,7 +192,7 @@ class PackageDirectionTest {
                 Part.of("server.doctor", "server.admin", "server.daemon", "overlay..", "tree.."),
                 Part.of("server", "server..", "overlay", "overlay.node", "overlay.status"),
                 Part.of(
-                        "server.cli",
+                        "server.cli..",
                         "overlay",
                         "server.admin",
                         "server.admin.json",

@@ -138,7 +138,7 @@ class MainTest {
         Process help = process("--help").redirectOutput(new File("/dev/full")).start();
 
         assertThat(help.waitFor()).isEqualTo(ExitCode.FAILED);
-        assertThat(help.errorReader().lines()).containsExactly("banyan: the result could not be written to stdout");
+        assertThat(help.errorReader().lines()).containsExactly("banyan: cannot write the result to stdout");
     }
 
     private static ProcessBuilder process(String argument) {
@@ -219,9 +219,10 @@ class MainTest {
 
     @Test
     void namesEachCommandAsItsClassDoes() {
-        Main.allCommands()
-                .forEach((name, type) -> assertThat(
-                                type.getAnnotation(CommandLine.Command.class).name())
-                        .isEqualTo(name));
+        Main.groups()
+                .forEach(group -> group.commands()
+                        .forEach((name, type) -> assertThat(
+                                        type.getAnnotation(Command.class).name())
+                                .isEqualTo(name)));
     }
 }

@@ -24,16 +24,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "answer",
         description = {
-            "Runs a program for each question that a running node is asked, until this is interrupted.",
-            "The program is run without a shell. It gets the question on stdin, and what it prints is the answer. If it fails, 'banyan ask'"
-                    + " shows the cause. An answer is limited to banyan.state.value-limit (16 KiB by default)."
-        })
+            "Respond to queries by running a program.",
+            "Runs COMMAND once for each query on TOPIC, until interrupted. The program runs without a"
+                    + " shell. It reads the query on stdin, and its stdout is the response. If it fails, 'banyan"
+                    + " ask' shows the cause.",
+            "A response is limited to banyan.state.value-limit (16 KiB by default)."
+        },
+        footer = {"banyan answer uptime -- uptime", "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"})
 public final class AnswerCommand implements Runnable {
     private static final int ANSWER_BYTES_MAX = 32 * 1024;
 
     private final Console console;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Which kind of questions.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
     private String topic = "";
 
     @Parameters(
@@ -48,7 +51,7 @@ public final class AnswerCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = DurationConverter.class,
-            description = "End the program after that time (default: ${DEFAULT-VALUE}).")
+            description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
     @Mixin

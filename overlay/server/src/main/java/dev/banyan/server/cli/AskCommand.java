@@ -12,17 +12,23 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ask",
         description = {
-            "Asks all members of a running node's group, and prints what they answer.",
-            "'banyan answer' or an application answers at each member. Members that fail or do not answer are named on stderr. The exit"
-                    + " code is 0 if at least one member answers."
-        })
+            "Send a query to members and print their responses.",
+            "On each member, 'banyan answer' or an application responds. Members that fail or do not"
+                    + " respond are listed on stderr. The exit code is 0 if at least one member responds."
+        },
+        footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --within 5s"})
 public final class AskCommand implements Runnable {
     private final Console console;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "What kind of question it is.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
     private String topic = "";
 
-    @Parameters(index = "1", paramLabel = "TEXT", defaultValue = "", description = "The question; may be missing.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "The query payload (default: empty).")
     private String text = "";
 
     @Option(
@@ -30,13 +36,13 @@ public final class AskCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "1s",
             converter = DurationConverter.class,
-            description = "Wait so long for answers, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for responses, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -21,9 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ca",
         description = {
-            "Makes the certificates by which the nodes of a cluster know each other. No node need run.",
-            "Make an authority once with 'init', then a key and a certificate for each node with 'issue'."
-        })
+            "Create a CA and issue node certificates.",
+            "Nodes authenticate each other with mutual TLS. Run 'init' once for the cluster, then"
+                    + " 'issue' for each node. These commands do not need a running node."
+        },
+        footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
 public final class CaCommand {
     private static final String DIRECTORY = "ca";
 
@@ -37,27 +39,29 @@ public final class CaCommand {
     @Command(
             name = "init",
             description = {
-                "Makes the authority of a cluster: ca.key, which signs certificates, and ca.pem, by which nodes know them.",
-                "Whoever has ca.key can join the cluster, so keep the directory on a machine that is no node."
-            })
+                "Create the certificate authority of a cluster.",
+                "Writes the signing key ca.key and the CA certificate ca.pem. Anyone who has ca.key can join"
+                        + " the cluster, so store the directory on a machine that is not a node."
+            },
+            footer = {"banyan ca init --cluster shop --directory /secure/ca"})
     void init(
             @Option(
                             names = "--cluster",
                             paramLabel = "NAME",
                             defaultValue = "banyan",
-                            description = "The name of the cluster (default: ${DEFAULT-VALUE}).")
+                            description = "The cluster name (default: ${DEFAULT-VALUE}).")
                     String cluster,
             @Option(
                             names = "--directory",
                             paramLabel = "DIR",
                             defaultValue = DIRECTORY,
-                            description = "Where to write it (default: ${DEFAULT-VALUE}).")
+                            description = "The directory for the CA files (default: ${DEFAULT-VALUE}).")
                     Path directory,
             @Option(
                             names = "--days",
                             paramLabel = "N",
                             defaultValue = "3650",
-                            description = "How long it is valid (default: ${DEFAULT-VALUE}).")
+                            description = "Validity of the CA in days (default: ${DEFAULT-VALUE}).")
                     int days) {
         requireName("--cluster", cluster, NodeConfig.isName(cluster), "");
         Instant end;
@@ -75,39 +79,40 @@ public final class CaCommand {
     @Command(
             name = "issue",
             description = {
-                "Makes a key and a certificate for a node, and prints the settings that name them.",
-                "To renew them, give --replace and copy the files to their places at the node: it notices by itself."
-            })
+                "Issue a key and a certificate for a node.",
+                "Prints the settings that refer to the new files. To renew a certificate, pass --replace and"
+                        + " copy the files over the old ones on the node, which reloads them automatically."
+            },
+            footer = {"banyan ca issue web-1", "# Renew the certificate", "banyan ca issue web-1 --replace --days 90"})
     void issue(
-            @Parameters(paramLabel = "NODE", description = "The name of the node (banyan.name).") String node,
+            @Parameters(paramLabel = "NODE", description = "The node name (banyan.name).") String node,
             @Option(
                             names = "--directory",
                             paramLabel = "DIR",
                             defaultValue = DIRECTORY,
-                            description = "Where the authority is (default: ${DEFAULT-VALUE}).")
+                            description = "The directory of the CA (default: ${DEFAULT-VALUE}).")
                     Path directory,
             @Option(
                             names = "--into",
                             paramLabel = "DIR",
-                            description = "Where to write the files (default: a directory NODE beside the authority).")
+                            description = "The output directory (default: NODE in the CA's directory).")
                     @Nullable
                     Path into,
             @Option(
                             names = "--days",
                             paramLabel = "N",
                             defaultValue = "365",
-                            description =
-                                    "How long the certificate is valid, at most as long as the authority (default: ${DEFAULT-VALUE}).")
+                            description = "Validity in days, limited to that of the CA (default: ${DEFAULT-VALUE}).")
                     int days,
             @Option(
                             names = "--trust",
                             paramLabel = "FILE",
                             description =
-                                    "Another authority that the node is to trust as well, while a cluster goes over from one to the"
-                                            + " other; as often as needed.")
+                                    "An additional CA certificate to trust while the cluster migrates to a new CA."
+                                            + " Repeatable.")
                     @Nullable
                     List<Path> others,
-            @Option(names = "--replace", description = "Replace files that are there already.") boolean replace) {
+            @Option(names = "--replace", description = "Overwrite existing files.") boolean replace) {
         requireName(
                 "NODE", node, NodeConfig.isNodeName(node), ", or a fully qualified host name of up to 128 characters");
         Path target = into == null ? directory.resolve(node) : into;

@@ -9,16 +9,17 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "cancel",
         description = {
-            "Ends a transfer for the whole group; unfinished copies are removed.",
-            "Ask the node that sends the file; it tells the others."
-        })
+            "Cancel a transfer on all members.",
+            "Members delete their partial copies. Run this on the source of the transfer."
+        },
+        footer = {"banyan transfers cancel node-1/1700000000000/3"})
 final class CancelCommand implements Runnable {
     private final Console console;
 
     @Parameters(
             paramLabel = "ID",
             converter = TransferArgument.class,
-            description = "The transfer, as 'banyan transfers' lists it.")
+            description = "The transfer ID, as listed by 'banyan transfers'.")
     private String id = "";
 
     /** Has the options that name the node, wherever they stand. */

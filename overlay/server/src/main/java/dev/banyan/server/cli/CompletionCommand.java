@@ -9,12 +9,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = {
-            "Prints a script with which bash or zsh completes commands and options.",
-            "",
-            "Load it into the shell that runs:  source <(./banyan completion)",
-            "For every new shell:  ./banyan completion >~/.banyan-completion, then add",
-            "'source ~/.banyan-completion' to ~/.bashrc, or to ~/.zshrc below a line 'autoload -U compinit; compinit'.",
-            ""
+            "Print a completion script for bash or zsh.",
+            "To enable completion in every new shell, save the script and source it from ~/.bashrc or"
+                    + " ~/.zshrc. In ~/.zshrc, source it after 'autoload -U compinit; compinit'."
+        },
+        footer = {
+            "# Enable completion in the current shell",
+            "source <(banyan completion)",
+            "# Save the script for a startup file",
+            "banyan completion >~/.banyan-completion"
         })
 public final class CompletionCommand implements Runnable {
     private final Console console;

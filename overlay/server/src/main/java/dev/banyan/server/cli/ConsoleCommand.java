@@ -11,19 +11,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "console",
         description = {
-            "Prints the address of a running node's console, and opens it where there is a desktop. It shows the tree, files on their way,"
-                    + " topics, shared values and the journal, changes limits and sends files.",
-            "The address works once. The browser that has opened it can use the console for 12 hours, as long as the node runs."
-        })
+            "Open the node's web console.",
+            "Prints a single-use URL and, on a desktop, opens it in a browser. The browser session lasts"
+                    + " 12 hours or until the node stops.",
+            "The console shows the tree, transfers, topics, state and the event log. It can also change"
+                    + " limits and send files."
+        },
+        footer = {"banyan console", "banyan console --read-only --no-browser"})
 public final class ConsoleCommand implements Runnable {
     private static final int SECONDS_OF_A_MINUTE = 60;
 
     private final Console console;
 
-    @Option(names = "--read-only", description = "For a console that changes nothing.")
+    @Option(names = "--read-only", description = "Open a session that cannot change anything.")
     private boolean readOnly;
 
-    @Option(names = "--no-browser", description = "Only print the address.")
+    @Option(names = "--no-browser", description = "Print the URL without opening a browser.")
     private boolean noBrowser;
 
     @Mixin

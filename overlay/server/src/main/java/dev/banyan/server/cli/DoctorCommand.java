@@ -16,14 +16,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Says what keeps a node from its work and what to do about it, whether the node runs or does not start.",
-            "Looks at its configuration, addresses, ports, directories, disks, certificates and clock, and at the way to its"
-                    + " seeds. Run it on the node's machine, as the node's user. Exit code 1 if there is a problem."
-        })
+            "Diagnose problems with a node and suggest fixes.",
+            "Checks the configuration, addresses, ports, directories, disks, certificates, clock and"
+                    + " connectivity to the seed nodes. The node does not have to be running.",
+            "Run it on the node's machine as the node's user. The exit code is 1 if a problem is found."
+        },
+        footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, OwnLogging {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -34,9 +34,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         description = {
-            "Download a file once for the whole group.",
-            "Members that request the same content receive it from each other. An interrupted download resumes, also when the"
-                    + " command is repeated. Without a running node, the file is downloaded directly. Logins in ~/.netrc are used."
+            "Download a URL through the group's shared cache.",
+            "The origin sends the content once; members that request it receive it from each other. An"
+                    + " interrupted download resumes, also when the command is repeated. Without a running node,"
+                    + " the file is downloaded directly. Logins in ~/.netrc are used.",
+            "With --to or --where, the content is also preloaded into the caches of those members."
+        },
+        footer = {
+            "banyan get https://example.org/model.bin",
+            "banyan get https://example.org/data.tar -o - | tar x",
+            "banyan get https://example.org/app.tar -H \"Authorization: Bearer $TOKEN\""
         })
 public final class GetCommand implements Runnable {
     private static final String STDOUT = "-";
@@ -50,35 +57,34 @@ public final class GetCommand implements Runnable {
     /** Created only if the command downloads from the origin itself. */
     private @Nullable Origin origin;
 
-    @Parameters(paramLabel = "URL", description = "What to fetch: http:// or https://.")
+    @Parameters(paramLabel = "URL", description = "An http:// or https:// URL.")
     private String url = "";
 
     @Option(
             names = {"-o", "-O", "--output"},
             paramLabel = "FILE",
-            description =
-                    "Where it goes; '-' is stdout (default: the last part of the URL, here). The file appears when all"
-                            + " of it is there and right; one of that name is replaced.")
+            description = "The output file, or '-' for stdout (default: the last segment of the URL). The file"
+                    + " appears, replacing any existing one, only when it is complete and verified.")
     private @Nullable String output;
 
     @Option(
             names = "--digest",
             paramLabel = "sha256:HEX",
-            description = "What the file must have. It is also found in the group if others fetched it from elsewhere.")
+            description = "The expected digest. Also finds content that members downloaded from another URL.")
     private @Nullable String digest;
 
     @Option(
             names = {"-H", "--header"},
             paramLabel = "'NAME: VALUE'",
-            description = "A header for that server alone, such as a token; as often as needed.")
+            description = "A request header for the origin, such as a token. Repeatable.")
     private List<String> headers = List.of();
 
     @Option(
             names = "--limit",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description =
-                    "What each node may send of the file to others: bits per second, or such as 64kbit or 40mbit.")
+            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
+                    + " 64kbit or 40mbit.")
     private @Nullable BitRate limit;
 
     @Option(
@@ -86,19 +92,21 @@ public final class GetCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "2h",
             converter = DurationConverter.class,
-            description = "Give up after so long, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
+            description = "Fail after this time, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(names = "--no-origin", description = "Take only what members of the group have; do not have it fetched.")
+    @Option(
+            names = "--no-origin",
+            description = "Use only content that members already have; never download it from the origin.")
     private boolean noOrigin;
 
-    @Option(names = "--no-progress", description = "Show no progress.")
+    @Option(names = "--no-progress", description = "Do not show progress.")
     private boolean noProgress;
 
-    @Option(names = "--json", description = "Print one JSON object: where the file is, its size, and who brought it.")
+    @Option(names = "--json", description = "Print the file's path, size and source as a JSON object.")
     private boolean json;
 
     @Spec

@@ -15,9 +15,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "journal",
         description = {
-            "Prints what happened to a running node's place in the tree and the cluster, the newest last.",
-            "Times are local; those of other days have their date."
-        })
+            "Show the node's event log.",
+            "Lists changes to the node's position in the tree and to its cluster membership, oldest"
+                    + " first. Times are local, and include the date unless it is today."
+        },
+        footer = {"banyan journal", "banyan journal --limit 200 --json"})
 public final class JournalCommand implements Runnable {
     private static final int LIMIT_MAX = 1_000;
     /** What follows the time. */
@@ -29,10 +31,10 @@ public final class JournalCommand implements Runnable {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "20",
-            description = "Most entries, 1 to " + LIMIT_MAX + " (default: ${DEFAULT-VALUE}).")
+            description = "Show the last N events, 1 to " + LIMIT_MAX + " (default: ${DEFAULT-VALUE}).")
     private int limit;
 
-    @Option(names = "--json", description = "Print one JSON array.")
+    @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
 
     @Mixin

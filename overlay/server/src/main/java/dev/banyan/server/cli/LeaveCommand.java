@@ -9,9 +9,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leave",
         description = {
-            "Asks a running node to leave gracefully and waits until it no longer answers.",
-            "Its children move to other parents first; then it leaves the cluster and its process ends."
-        })
+            "Shut down a node gracefully.",
+            "The node's children first move to other parents. The node then leaves the cluster and its"
+                    + " process exits. The command returns when the admin API no longer responds."
+        },
+        footer = {"banyan leave --timeout 2m"})
 public final class LeaveCommand implements Runnable {
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
@@ -22,7 +24,7 @@ public final class LeaveCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "Wait at most so long, such as 90s or 2m (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait, such as 90s or 2m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     @Mixin

@@ -9,8 +9,13 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "limit",
         description = {
-            "Bounds what each node sends of a file from now on, all its links together.",
-            "Ask the node that sends the file; it tells the others."
+            "Change the rate limit of a running transfer.",
+            "The limit applies to each node's total upload rate for this transfer. Run this on the"
+                    + " source of the transfer."
+        },
+        footer = {
+            "banyan transfers limit node-1/1700000000000/3 40mbit",
+            "banyan transfers limit node-1/1700000000000/3 none"
         })
 final class LimitCommand implements Runnable {
     private final Console console;
@@ -19,14 +24,14 @@ final class LimitCommand implements Runnable {
             index = "0",
             paramLabel = "ID",
             converter = TransferArgument.class,
-            description = "The transfer, as 'banyan transfers' lists it.")
+            description = "The transfer ID, as listed by 'banyan transfers'.")
     private String id = "";
 
     @Parameters(
             index = "1",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description = "Bits per second, or such as 64kbit, 40mbit, 1.5gbit; none for no limit.")
+            description = "Bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes the limit.")
     private BitRate rate = new BitRate(0);
 
     /** Has the options that name the node, wherever they stand. */

@@ -13,11 +13,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "limits",
         description = {
-            "Prints what a running node may send and take of files, all its transfers together; with an option, changes it first.",
-            "A change holds for what is under way too, until the node ends: the next start goes by its configuration. RATE is bits per"
-                    + " second, or such as 64kbit, 40mbit, 1.5gbit; none for no limit. 'banyan transfers limit' bounds one transfer at all"
-                    + " nodes."
-        })
+            "Show or set the node's bandwidth limits.",
+            "The limits apply to all file transfers of the node together. A change takes effect"
+                    + " immediately, also for running transfers, and lasts until the node restarts.",
+            "RATE is in bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes a limit. To"
+                    + " limit one transfer on all nodes, use 'banyan transfers limit'."
+        },
+        footer = {"banyan limits", "banyan limits --up 400mbit --down none"})
 public final class LimitsCommand implements Runnable {
     private final Console console;
 
@@ -25,25 +27,25 @@ public final class LimitsCommand implements Runnable {
             names = "--up",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description = "Send at most so much (banyan.link.up-limit).")
+            description = "The upload limit (banyan.link.up-limit).")
     private @Nullable BitRate up;
 
     @Option(
             names = "--down",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description = "Take at most so much (banyan.link.down-limit).")
+            description = "The download limit (banyan.link.down-limit).")
     private @Nullable BitRate down;
 
     @Option(
             names = "--source",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description =
-                    "Send at most so much, within --up, of files whose source the node is (banyan.bulk.source-limit).")
+            description = "The upload limit for transfers whose source is this node; --up also applies"
+                    + " (banyan.bulk.source-limit).")
     private @Nullable BitRate source;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -11,14 +11,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "members",
         description = {
-            "Prints the members of a running node's group, with their addresses, how long their nodes run, the round trip between the node"
-                    + " and each, and their labels. Round trips with ~ are estimated from coordinates, the others measured.",
-            "A node has labels by its configuration: banyan.labels { role = web }. 'banyan send --to role=web' names all that have one."
-        })
+            "List the members of the group.",
+            "Shows each member's address, uptime, labels and round-trip time from this node. Times"
+                    + " marked with ~ are estimated from network coordinates; the others are measured.",
+            "Set labels in a node's configuration, as in 'banyan.labels { role = web }', and select"
+                    + " members by label with --to or --where in other commands."
+        },
+        footer = {"banyan members", "banyan members --json"})
 public final class MembersCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON array.")
+    @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
 
     @Mixin

@@ -13,7 +13,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code banyan mirror}: the client side of a node's registry mirror. */
-@Command(name = "mirror", description = "Set up container clients to pull through a node.")
+@Command(
+        name = "mirror",
+        description = {
+            "Configure container runtimes to pull through a node.",
+            "A node can act as a pull-through cache for container registries. Enable it with the"
+                    + " banyan.mirror settings, then point the runtime at it."
+        },
+        footer = {"banyan mirror setup containerd"})
 public final class MirrorCommand {
     private final Console console;
 
@@ -22,15 +29,24 @@ public final class MirrorCommand {
     }
 
     /** Prints the files that a client reads. */
-    @Command(name = "setup", description = "Print the configuration files for a container client.")
+    @Command(
+            name = "setup",
+            description = {
+                "Print the mirror configuration for a container runtime.",
+                "Prints the path and content of each file that the runtime needs, and writes nothing. The"
+                        + " node does not have to be running."
+            },
+            footer = {"banyan mirror setup containerd", "banyan mirror setup podman --node /etc/banyan/node.conf"})
     void setup(
-            @Parameters(paramLabel = "CLIENT", description = "One of: ${COMPLETION-CANDIDATES}.")
+            @Parameters(
+                            paramLabel = "CLIENT",
+                            description = "The runtime, in upper or lower case: ${COMPLETION-CANDIDATES}.")
                     ClientSetup.Client client,
             @Option(
                             names = "--node",
                             paramLabel = "CONFIG",
                             defaultValue = NodeOptions.DEFAULT,
-                            description = "The configuration of the node (default: ${DEFAULT-VALUE}).")
+                            description = "The node's configuration file (default: ${DEFAULT-VALUE}).")
                     Path config) {
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
         MirrorSettings settings = MirrorSettings.from(banyan.section("mirror"));

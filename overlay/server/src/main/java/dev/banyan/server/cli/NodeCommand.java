@@ -20,9 +20,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "node",
         description = {
-            "Runs a node in the foreground: it joins its cluster and group, receives what others send and passes it on.",
-            "SIGTERM, SIGINT (Ctrl-C) and SIGHUP make it leave gracefully, so that nobody below it waits; a second signal"
-                    + " stops it at once. 'banyan leave' does the same from elsewhere."
+            "Run a node in the foreground.",
+            "The node joins its cluster and group, receives transfers and messages, and relays them to"
+                    + " other members.",
+            "On SIGTERM, SIGINT (Ctrl-C), SIGHUP or 'banyan leave', the node leaves gracefully, so that"
+                    + " its children are not interrupted. A second signal stops it immediately."
+        },
+        footer = {
+            "banyan node --config conf/node-1.conf",
+            "# Validate a configuration without starting the node",
+            "banyan node --config /etc/banyan/node.conf --check"
         })
 public final class NodeCommand implements Runnable, OwnLogging {
     /** How long a node that is told to end while it starts may take to start, so that it can leave in good order. */
@@ -40,16 +47,17 @@ public final class NodeCommand implements Runnable, OwnLogging {
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "The node's configuration; relative paths in it are seen from the working directory.")
+            description =
+                    "The configuration file. Relative paths in it are resolved against the working" + " directory.")
     private Path config = Path.of("");
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A setting over those of FILE, such as banyan.tree.fan-out=3; as often as needed.")
+            description = "Override a setting, such as banyan.tree.fan-out=3. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--check", description = "Only say whether the configuration is right.")
+    @Option(names = "--check", description = "Validate the configuration and exit.")
     private boolean check;
 
     NodeCommand(Console console) {

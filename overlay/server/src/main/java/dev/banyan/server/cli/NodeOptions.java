@@ -24,9 +24,8 @@ final class NodeOptions {
             paramLabel = "CONFIG",
             defaultValue = DEFAULT,
             scope = ScopeType.INHERIT,
-            description =
-                    "The configuration of the node that is asked; its directories are seen from the working directory"
-                            + " (default: ${DEFAULT-VALUE}).")
+            description = "The configuration file of the node to use. Relative paths in it are resolved"
+                    + " against the working directory (default: ${DEFAULT-VALUE}).")
     private Path config = Path.of("");
 
     @Option(
@@ -34,7 +33,7 @@ final class NodeOptions {
             paramLabel = "KEY=VALUE",
             scope = ScopeType.INHERIT,
             description =
-                    "A setting over those of CONFIG; as often as needed. Give those that the node was started with.")
+                    "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
     /** These options as another command for the same node needs them, with a space before each. */

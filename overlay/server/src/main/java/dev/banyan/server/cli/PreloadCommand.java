@@ -31,10 +31,18 @@ import picocli.CommandLine.Spec;
         name = "preload",
         description = {
             "Copy a URL or a container image into members' caches.",
-            "The origin sends it once, and the command waits until the members have it. 'banyan get' and the registry mirror then find it"
-                    + " in the cache. Private images use your 'docker login' or 'podman login'.",
-            "Interrupting the command does not stop the running transfer, but skips the remaining layers of an image.",
-            "--to also accepts 'all' (the default) or a count of members, chosen at random among those that match --where."
+            "The origin sends the content once, and the command waits until the members have it. 'banyan"
+                    + " get' and the registry mirror then find it in the cache. Private images use your 'docker"
+                    + " login' or 'podman login'.",
+            "Interrupting the command does not stop the running transfer, but skips the remaining layers"
+                    + " of an image.",
+            "--to also accepts 'all' (the default) or a count of members, chosen at random among those"
+                    + " that match --where."
+        },
+        footer = {
+            "banyan preload https://example.org/model.bin",
+            "banyan preload https://example.org/model.bin --to 5",
+            "banyan preload ghcr.io/team/app:1.2 --where role=web"
         })
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
@@ -64,7 +72,8 @@ public final class PreloadCommand implements Runnable {
             names = "--limit",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description = "What each node may send of the file: bits per second, or such as 64kbit or 40mbit.")
+            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
+                    + " 64kbit or 40mbit.")
     private @Nullable BitRate limit;
 
     @Option(

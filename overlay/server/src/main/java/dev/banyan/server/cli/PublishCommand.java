@@ -17,8 +17,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "publish",
         description = {
-            "Publishes a message, or each line of stdin, on a topic of a running node's group.",
-            "Takes lines as fast as the slowest subscriber that is waited for. Messages are numbered from 1 with each run."
+            "Publish messages to a topic.",
+            "Publishes MESSAGE, a file, or each line of stdin. Input is read no faster than the slowest"
+                    + " subscriber that applies backpressure. Each invocation is a new publisher, and numbers its"
+                    + " messages from 1."
+        },
+        footer = {
+            "banyan publish alerts 'disk full'",
+            "tail -f app.log | banyan publish logs",
+            "banyan publish config --file app.json --ack all --where role=web"
         })
 public final class PublishCommand implements Runnable {
     private final Console console;
@@ -39,28 +46,25 @@ public final class PublishCommand implements Runnable {
             index = "1",
             arity = "0..1",
             paramLabel = "MESSAGE",
-            description = "One message to publish; without it, or with '-', each line of stdin is a message.")
+            description = "The message. If it is omitted or '-', each line of stdin is a message.")
     private @Nullable String message;
 
-    @Option(
-            names = "--file",
-            paramLabel = "FILE",
-            description = "Publish this file as one message instead of the lines of stdin.")
+    @Option(names = "--file", paramLabel = "FILE", description = "Publish the content of this file as one message.")
     private @Nullable Path file;
 
     @Option(
             names = "--ack",
-            paramLabel = "WHAT",
+            paramLabel = "LEVEL",
             defaultValue = "sent",
-            description =
-                    "sent: a message is done when it is on its way; all: when every subscribed member has it, and a line is"
-                            + " printed for each (default: ${DEFAULT-VALUE}).")
+            description = "When a message is acknowledged. 'sent': once it is sent; 'all': once every"
+                    + " subscribed member has received it, which prints a line per message (default:"
+                    + " ${DEFAULT-VALUE}).")
     private Acknowledgement ack = Acknowledgement.sent;
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(names = "--json", description = "With --ack all: print one JSON object per message.")
+    @Option(names = "--json", description = "With --ack all, print one JSON object per message.")
     private boolean json;
 
     @Mixin

@@ -28,11 +28,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "receive",
         description = {
-            "Joins a group with a node of its own, takes one file and leaves. Prints the path of the file.",
-            "That is the newest file on offer, or else the first that is sent. A file stays on offer for a while after all have it"
-                    + " (banyan.bulk.keep at its sender): --file says which one is meant.",
-            "Meanwhile the node passes on what it receives, as every member does. SIGINT (Ctrl-C), SIGTERM and SIGHUP make it leave"
-                    + " gracefully without the file; a second signal stops it at once, and .banyan-receive-* may stay in DIR."
+            "Receive one file with a temporary node.",
+            "Starts a node, joins GROUP, receives one file, prints its path and leaves. While it runs,"
+                    + " the node relays data like any other member.",
+            "It receives the newest available file, or else the next one that is sent. A completed"
+                    + " transfer remains available for the source's banyan.bulk.keep, so use --file to wait for a"
+                    + " specific file.",
+            "On SIGINT (Ctrl-C), SIGTERM or SIGHUP, the node leaves gracefully without the file. A"
+                    + " second signal stops it immediately, which can leave a .banyan-receive-* directory in DIR."
+        },
+        footer = {
+            "banyan receive main --into /tmp/in --seed 10.0.0.7:7350 --host 10.0.0.20",
+            "banyan receive main --into . --seed 127.0.0.1:7351 --file app.tar"
         })
 public final class ReceiveCommand implements Runnable {
     private static final int SUFFIX_BOUND = 0x10000;
@@ -48,41 +55,37 @@ public final class ReceiveCommand implements Runnable {
     @Option(
             names = "--file",
             paramLabel = "NAME",
-            description = "Wait for a file of this name, without path, and take no other.")
+            description = "Wait for the file with this name (without a path) and ignore others.")
     private @Nullable String file;
 
     @Option(
             names = "--into",
             required = true,
             paramLabel = "DIR",
-            description =
-                    "Where the file goes; the directory is created if it is missing. A file of the same name is replaced.")
+            description = "The target directory, created if necessary. A file with the same name is replaced.")
     private Path into = Path.of("");
 
     @Option(
             names = "--seed",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "Control address of a node of the cluster, as 'banyan status' shows it; as often as needed.")
+            description = "The control address of a node in the cluster, as shown by 'banyan status'." + " Repeatable.")
     private List<String> seeds = new ArrayList<>();
 
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME",
-            description = "Name of the cluster (default: that of the settings, banyan.cluster).")
+    @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster name (default: banyan.cluster).")
     private @Nullable String cluster;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name of this node, unique in the cluster (default: receive-PROCESS-RANDOM).")
+            description = "The name of this node, unique in the cluster (default: receive-PID-RANDOM).")
     private @Nullable String name;
 
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "Address of this machine that the other nodes reach (default: that of the settings,"
-                    + " banyan.control.host and banyan.link.host: this machine alone).")
+            description = "The address at which other nodes can reach this machine (default:"
+                    + " banyan.control.host and banyan.link.host, which are loopback).")
     private @Nullable String host;
 
     @Option(
@@ -90,13 +93,13 @@ public final class ReceiveCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "10m",
             converter = DurationConverter.class,
-            description = "Give up after so long, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
+            description = "Fail after this time, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the node; as often as needed.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Override a setting of the node. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Spec

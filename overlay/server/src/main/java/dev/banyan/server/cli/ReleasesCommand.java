@@ -22,18 +22,21 @@ import picocli.CommandLine.Parameters;
         name = "releases",
         description = {
             "List the versions of received directories.",
-            "Shows on how many members each version is current or kept, and names the members that run another version than the rest, or none."
-        })
+            "For each version, shows on how many members it is current and how many retain it as a"
+                    + " previous version. Members whose current version differs from the majority, or that have"
+                    + " none, are listed on stderr."
+        },
+        footer = {"banyan releases", "banyan releases app --json"})
 public final class ReleasesCommand implements Runnable {
     /** Leading digits of a version ID that commands print. */
     static final int SHOWN_DIGITS = 12;
 
     private final Console console;
 
-    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Only versions of this directory.")
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "List only the versions of this directory.")
     private @Nullable String name;
 
-    @Option(names = "--json", description = "Print one JSON object, with the versions at each member.")
+    @Option(names = "--json", description = "Print every member's versions as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -10,15 +10,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "reload",
         description = {
-            "Has a running node read its configuration and its certificates again, and says what holds from now on and what needs a"
-                    + " restart.",
-            "Limits, labels, certificates and the log level change while the node runs. If the configuration has a mistake, nothing"
-                    + " changes."
-        })
+            "Reload the node's configuration and certificates.",
+            "Limits, labels, certificates and the log level change without a restart. The command lists"
+                    + " the changes that were applied and those that require a restart. If the configuration is"
+                    + " invalid, nothing changes."
+        },
+        footer = {"banyan reload"})
 public final class ReloadCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

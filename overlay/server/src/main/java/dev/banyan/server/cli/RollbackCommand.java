@@ -12,21 +12,23 @@ import picocli.CommandLine.Parameters;
         name = "rollback",
         description = {
             "Roll a directory back to its previous version.",
-            "Undoes the latest release that a selected member runs. Each member verifies its copy, switches to it and runs its hook;"
-                    + " a member that lacks the version downloads it from another. 'banyan releases NAME' lists the versions."
-        })
+            "Undoes the latest release that is current on a selected member. Each member verifies its"
+                    + " copy, switches to it and runs its hook. A member that lacks the version downloads it from"
+                    + " another. 'banyan releases NAME' lists the versions."
+        },
+        footer = {"banyan rollback app", "banyan rollback app --version-id 3f2a9c1b --where stage=test"})
 public final class RollbackCommand implements Runnable {
     private final Console console;
     private final Signals signals;
 
-    @Parameters(paramLabel = "NAME", description = "The name of the directory at the members.")
+    @Parameters(paramLabel = "NAME", description = "The name of the directory on the members.")
     private String name = "";
 
     @Option(
             names = "--version-id",
             paramLabel = "DIGITS",
-            description =
-                    "Switch to this version, older or newer: its leading digits, as 'banyan releases' prints them.")
+            description = "Switch to this version, older or newer. Give its leading digits, as shown by"
+                    + " 'banyan releases'.")
     private @Nullable String version;
 
     @Mixin
@@ -34,13 +36,13 @@ public final class RollbackCommand implements Runnable {
 
     @Option(
             names = "--wait",
-            paramLabel = "WHAT",
+            paramLabel = "COUNT",
             defaultValue = "all",
             converter = SendWait.Converter.class,
-            description = "For whom to wait: all, a number of members, or none (default: ${DEFAULT-VALUE}).")
+            description = "The members to wait for: 'all', a number, or 'none' (default: ${DEFAULT-VALUE}).")
     private SendWait wait = new SendWait(0);
 
-    @Option(names = "--json", description = "Print one JSON object: how it stands at the end.")
+    @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -26,16 +26,24 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "send",
         description = {
-            "Has a running node send a file or a directory to all other members of its group, and waits until they have it. Machines that are down"
-                    + " are not counted: --wait 2000 fails if fewer have the file. Who joins within"
-                    + " banyan.bulk.keep (10 minutes) still gets it.",
-            "The node itself reads the file, so the node's user needs to be able to, and it must not change meanwhile."
-                    + " Interrupting this command does not stop the transfer; 'banyan transfers' shows it, 'banyan transfers cancel' ends"
-                    + " it.",
-            "A directory appears at the others at once, when all of it is there. Files that it no longer has are gone there. Its name is a"
-                    + " link to the newest version.",
-            "With '-' it is stdin, which the members get while it comes: 'tar c DIR | banyan send - --name DIR.tar'. It is a file there"
-                    + " when all of it has come."
+            "Send a file or a directory to the group.",
+            "Sends FILE to all other members and waits until they have verified it. Machines that are"
+                    + " down are not counted; use --wait with a number to require a minimum. Members that join"
+                    + " within banyan.bulk.keep (10 minutes by default) also receive the file.",
+            "The node reads FILE itself, so it must be readable by the node's user and must not change"
+                    + " during the transfer. Interrupting this command does not stop the transfer; 'banyan"
+                    + " transfers cancel' does.",
+            "Each member commits a directory atomically, by switching a symbolic link to the new"
+                    + " version. Files that were deleted from the source directory are absent from that version.",
+            "If FILE is '-', stdin is streamed to the members as it is read. The file appears on them"
+                    + " when the stream is complete."
+        },
+        footer = {
+            "banyan send release.iso",
+            "banyan send dist --name app --exclude '*.log' --where role=web",
+            "# Show what would be transferred",
+            "banyan send /srv/app --dry-run",
+            "pg_dump shop | banyan send - --name shop.sql"
         })
 public final class SendCommand implements Runnable {
     private static final String STDIN = "-";
@@ -46,9 +54,7 @@ public final class SendCommand implements Runnable {
     private final InputStream stdin;
     private final Signals signals;
 
-    @Parameters(
-            paramLabel = "FILE",
-            description = "The file or directory; a relative path is one from the working directory, '-' is stdin.")
+    @Parameters(paramLabel = "FILE", description = "The file or directory, or '-' for stdin.")
     private Path file = Path.of("");
 
     @Option(
@@ -60,21 +66,20 @@ public final class SendCommand implements Runnable {
 
     @Option(
             names = "--wait",
-            paramLabel = "WHAT",
+            paramLabel = "COUNT",
             defaultValue = "all",
             converter = SendWait.Converter.class,
-            description =
-                    "all: until every member has the file or has failed; a number: until so many have it, and fail if fewer do;"
-                            + " none: print the id of the transfer at once (default: ${DEFAULT-VALUE}).")
+            description = "'all': wait until every recipient has the file or has failed; a number: wait for"
+                    + " that many, and fail if fewer succeed; 'none': print the transfer ID and return"
+                    + " (default: ${DEFAULT-VALUE}).")
     private SendWait wait = new SendWait(0);
 
     @Option(
             names = "--limit",
             paramLabel = "RATE",
             converter = LimitConverter.class,
-            description =
-                    "What each node may send of the file, all its links together: bits per second, or such as 64kbit, 40mbit,"
-                            + " 1.5gbit. 'banyan transfers limit' changes it meanwhile.")
+            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
+                    + " 64kbit or 40mbit. 'banyan transfers limit' changes it later.")
     private @Nullable BitRate limit;
 
     @Mixin
@@ -83,42 +88,37 @@ public final class SendCommand implements Runnable {
     @Option(
             names = "--exclude",
             paramLabel = "GLOB",
-            description =
-                    "Of a directory: leave out what matches, as a line of .gitignore does; as often as needed. So do files named"
-                            + " .banyanignore in it.")
+            description = "Exclude matching files from a directory, in .gitignore syntax. Files named"
+                    + " .banyanignore in the directory also apply. Repeatable.")
     private List<String> exclude = List.of();
 
     @Option(
             names = "--include",
             paramLabel = "GLOB",
-            description =
-                    "Of a directory: send what matches nevertheless. Nothing in a directory that is left out can be.")
+            description = "Re-include matching files. Has no effect inside an excluded directory. Repeatable.")
     private List<String> include = List.of();
 
     @Option(
             names = "--owner",
-            description =
-                    "Of a directory: with owners, groups, setuid and setgid bits. Members take them that run as root and have"
-                            + " banyan.bulk.receive-owners = on.")
+            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Applied only by"
+                    + " recipients that run as root with banyan.bulk.receive-owners = on.")
     private boolean withOwners;
 
     @Option(
             names = "--keep-versions",
             paramLabel = "N",
             defaultValue = "1",
-            description =
-                    "Of a directory: how many former versions each member keeps (default: ${DEFAULT-VALUE}). A former version stays"
-                            + " for 10 minutes in any case.")
+            description = "How many previous versions of a directory each member retains (default:"
+                    + " ${DEFAULT-VALUE}). A previous version always remains for at least 10 minutes.")
     private int keepVersions;
 
     @Option(
             names = "--dry-run",
-            description =
-                    "Send nothing, and change nothing at any member: say who would get it, how much each lacks, and about how long"
-                            + " that would take.")
+            description = "Show the recipients, how much data each needs and the estimated time, without"
+                    + " sending or changing anything.")
     private boolean dryRun;
 
-    @Option(names = "--json", description = "Print one JSON object: how the transfer stands at the end.")
+    @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
     @Spec

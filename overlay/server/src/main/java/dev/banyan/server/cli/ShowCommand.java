@@ -10,19 +10,21 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "show",
         description = {
-            "Tells of each member whether it has the file and how far it is, while a transfer runs and after it has ended.",
-            "Ask the node that sends the file; any other knows only of itself."
-        })
+            "Show each recipient's progress in a transfer.",
+            "Works during and after the transfer. Run this on the source; any other node knows only its"
+                    + " own progress."
+        },
+        footer = {"banyan transfers show node-1/1700000000000/3"})
 final class ShowCommand implements Runnable {
     private final Console console;
 
     @Parameters(
             paramLabel = "ID",
             converter = TransferArgument.class,
-            description = "The transfer, as 'banyan transfers' lists it.")
+            description = "The transfer ID, as listed by 'banyan transfers'.")
     private String id = "";
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     /** Has the options that name the node, wherever they stand. */

@@ -21,9 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "state",
         description = {
-            "Shows and writes values that all members of a running node's group know of each other: in each table one of each member.",
-            "A value stays while its node is in the group, and for banyan.state.grace after that."
-        })
+            "Read and write replicated state.",
+            "Each table holds one value per member. A member writes only its own value, and reads those"
+                    + " of all members. A value remains while its node is in the group, and for banyan.state.grace"
+                    + " after it leaves."
+        },
+        footer = {"banyan state put load 0.42", "banyan state get load"})
 public final class StateCommand {
     /** Bounds what is read from a file; the node enforces banyan.state.value-limit. */
     private static final int VALUE_BYTES_MAX = 1 << 20;
@@ -38,8 +41,11 @@ public final class StateCommand {
     }
 
     /** Prints the tables. */
-    @Command(name = "list", description = "Prints the names of all tables, a line for each.")
-    void list(@Option(names = "--json", description = "Print one JSON array.") boolean json) {
+    @Command(
+            name = "list",
+            description = {"List the tables.", "Prints the name of each table in which a member has a value."},
+            footer = {"banyan state list"})
+    void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
         List<String> tables = node.client().tables();
         if (json) {
             console.printJson(tables);
@@ -53,14 +59,16 @@ public final class StateCommand {
     /** Prints the values in a table. */
     @Command(
             name = "get",
-            description =
-                    "Prints the values in a table; with MEMBER the value of that one alone. Fails if it has none.")
+            description = {
+                "Print the values in a table.",
+                "With MEMBER, prints only that member's value, and fails if it has none."
+            },
+            footer = {"banyan state get load", "banyan state get load web-1"})
     void get(
-            @Parameters(paramLabel = "TABLE", description = "The table.") String table,
-            @Parameters(paramLabel = "MEMBER", arity = "0..1", description = "Name of a member.") @Nullable
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
+            @Parameters(paramLabel = "MEMBER", arity = "0..1", description = "The member name.") @Nullable
                     String member,
-            @Option(names = "--json", description = "Print one JSON array; with MEMBER one JSON object.")
-                    boolean json) {
+            @Option(names = "--json", description = "Print a JSON array, or a JSON object with MEMBER.") boolean json) {
         List<ValueLine> values = node.client().values(table);
         if (member != null) {
             ValueLine value = values.stream()
@@ -99,9 +107,16 @@ public final class StateCommand {
     }
 
     /** Writes the node's value. */
-    @Command(name = "put", description = "Writes the node's value in a table, in place of the one before.")
+    @Command(
+            name = "put",
+            description = {
+                "Set this node's value in a table.",
+                "Replaces the previous value. The size of a value is limited to banyan.state.value-limit (16"
+                        + " KiB by default)."
+            },
+            footer = {"banyan state put load 0.42", "uptime | banyan state put uptime --file -"})
     void put(
-            @Parameters(paramLabel = "TABLE", description = "The table; any name.") String table,
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
             @Parameters(paramLabel = "VALUE", arity = "0..1", description = "Any text, such as JSON.") @Nullable
                     String value,
             @Option(
@@ -141,17 +156,24 @@ public final class StateCommand {
     }
 
     /** Removes the node's value. */
-    @Command(name = "remove", description = "Removes the node's value from a table.")
-    void remove(@Parameters(paramLabel = "TABLE", description = "The table.") String table) {
+    @Command(
+            name = "remove",
+            description = {"Remove this node's value from a table.", "The values of other members are not affected."},
+            footer = {"banyan state remove load"})
+    void remove(@Parameters(paramLabel = "TABLE", description = "The table name.") String table) {
         node.client().removeValue(table);
     }
 
     /** Prints each change. */
     @Command(
             name = "watch",
-            description = "Prints what is in a table, and then each change, a line for each, until it is interrupted.")
+            description = {
+                "Print a table's values, then follow its changes.",
+                "Prints one line per value or change, until interrupted."
+            },
+            footer = {"banyan state watch load --json"})
     void watch(
-            @Parameters(paramLabel = "TABLE", description = "The table.") String table,
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json) {
         AdminClient client = node.client();
         boolean ended = client.readLines(client.stream(StatePath.changes(table), null), "the changes", line -> {

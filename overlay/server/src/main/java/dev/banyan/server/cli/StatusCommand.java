@@ -6,11 +6,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan status}: how a running node stands. */
-@Command(name = "status", description = "Prints how a running node stands: membership, place in the tree, traffic.")
+@Command(
+        name = "status",
+        description = {
+            "Show a node's membership, tree position and traffic.",
+            "Also shows its addresses, certificate expiry, bandwidth limits, topics and transfers."
+        },
+        footer = {"banyan status", "banyan status --node conf/node-2.conf --json"})
 public final class StatusCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

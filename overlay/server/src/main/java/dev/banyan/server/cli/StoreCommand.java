@@ -19,9 +19,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "store",
         description = {
-            "Shows and checks what a node keeps of web servers and registries (banyan.origin.directory). The node need not run.",
-            "What was not used for longest goes by itself when there is no room (banyan.origin.limit)."
-        })
+            "Inspect and manage the download cache.",
+            "The cache (banyan.origin.directory) contains files and image layers downloaded from"
+                    + " origins. When it reaches banyan.origin.limit, the least recently used entries are evicted."
+                    + " The node does not have to be running."
+        },
+        footer = {"banyan store list", "banyan store remove https://example.org/model.bin"})
 public final class StoreCommand {
     private final Console console;
 
@@ -47,8 +50,11 @@ public final class StoreCommand {
     }
 
     /** Prints what is there. */
-    @Command(name = "list", description = "Prints what is there; what was used last comes last.")
-    void list(@Option(names = "--json", description = "Print one JSON array.") boolean json) {
+    @Command(
+            name = "list",
+            description = {"List the cache entries.", "The most recently used entry is listed last."},
+            footer = {"banyan store list"})
+    void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
         Instant now = Instant.now();
         List<Item> items = items(store());
         if (json) {
@@ -83,7 +89,11 @@ public final class StoreCommand {
     /** Reads all content with a digest, and removes what has another one. */
     @Command(
             name = "verify",
-            description = "Verify cached files against their digests and delete corrupt ones. Fails if there were any.")
+            description = {
+                "Verify cache entries and delete corrupt ones.",
+                "Reads every entry whose digest is known. The exit code is 1 if any entry was corrupt."
+            },
+            footer = {"banyan store verify"})
     void verify() {
         ContentCache store = store();
         int right = 0;
@@ -121,10 +131,13 @@ public final class StoreCommand {
     }
 
     /** Removes some content. */
-    @Command(name = "remove", description = "Removes content, also while the node runs.")
+    @Command(
+            name = "remove",
+            description = {"Remove entries from the cache.", "This is safe while the node is running."},
+            footer = {"banyan store remove https://example.org/model.bin"})
     void remove(
             @Parameters(
-                            paramLabel = "WHAT",
+                            paramLabel = "ENTRY",
                             arity = "1..*",
                             description = "A name or digest from 'banyan store list', or a URL.")
                     List<String> what) {

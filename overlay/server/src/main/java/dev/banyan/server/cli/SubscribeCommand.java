@@ -17,11 +17,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "subscribe",
         description = {
-            "Prints what is published on a topic of a running node's group, a line per message, until it is interrupted.",
-            "Per publisher, messages come in order and none twice; where some are missing, stderr says so."
-                    + " What is no UTF-8 is printed in base64.",
-            "With --json the first line is {\"type\":\"ready\"}: nothing that is published from then on is missed. With --json --count 1"
-                    + " stdout gets the message alone, and stderr that line."
+            "Print the messages published to a topic.",
+            "Prints one line per message, until interrupted. The messages of each publisher arrive in"
+                    + " order and without duplicates; gaps are reported on stderr. A message that is not valid"
+                    + " UTF-8 is printed in base64.",
+            "With --json, the first line is {\"type\":\"ready\"}, and the subscription covers everything"
+                    + " published after it. With --json --count 1, that line goes to stderr, so that stdout"
+                    + " contains only the message."
+        },
+        footer = {
+            "banyan subscribe alerts",
+            "banyan subscribe logs --from earliest --slow block",
+            "banyan subscribe config --count 1 --json"
         })
 public final class SubscribeCommand implements Runnable {
     private static final long ENDLESS = Long.MAX_VALUE;
@@ -45,27 +52,26 @@ public final class SubscribeCommand implements Runnable {
             names = "--from",
             paramLabel = "START",
             defaultValue = "latest",
-            description =
-                    "latest: what is published from now on; earliest: all that is still kept; N: message N of each"
-                            + " publisher and what follows (default: ${DEFAULT-VALUE}).")
+            description = "Where to start. 'latest': new messages only; 'earliest': all retained messages; a"
+                    + " number N: message N of each publisher (default: ${DEFAULT-VALUE}).")
     private String from = "latest";
 
     @Option(
             names = "--slow",
-            paramLabel = "WHAT",
+            paramLabel = "POLICY",
             defaultValue = "demote",
-            description =
-                    "When this is read too slowly, demote: messages may be missing; block: all publishers and subscribers"
-                            + " wait; disconnect: end (default: ${DEFAULT-VALUE}).")
+            description = "What happens if the output is read too slowly. 'demote': messages may be skipped;"
+                    + " 'block': all publishers and subscribers wait; 'disconnect': the subscription ends"
+                    + " (default: ${DEFAULT-VALUE}).")
     private Slow slow = Slow.demote;
 
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "End after N messages, 1 and more; fails if the node leaves its group before.")
+            description = "Exit after N messages. Fails if the node leaves its group first.")
     private long count = ENDLESS;
 
-    @Option(names = "--json", description = "Print one JSON object per line, also for gaps and ends of publishers.")
+    @Option(names = "--json", description = "Print one JSON object per line, including gaps and ended publishers.")
     private boolean json;
 
     /** Messages that are still to come. */

@@ -21,14 +21,15 @@ final class TargetOptions {
     @Option(
             names = "--to",
             paramLabel = "NAME",
-            description = "Only members that have any of these comma-separated names or labels, such as web-1,role=db.")
+            description = "Select members that have any of these comma-separated names or labels, such as"
+                    + " web-1,role=db.")
     private List<String> to = List.of();
 
     @Option(
             names = "--where",
             paramLabel = "SELECTOR",
-            description = "Only members whose labels meet all of these conditions, such as stage=test,role!=db."
-                    + " With --to, a member must meet both options.")
+            description = "Select members whose labels meet all of these conditions, such as"
+                    + " stage=test,role!=db. With --to, a member must match both options.")
     private List<String> where = List.of();
 
     @Spec(Spec.Target.MIXEE)

@@ -10,20 +10,26 @@ import picocli.CommandLine.Option;
 @Command(
         name = "transfers",
         description = {
-            "Lists the transfers that a running node takes part in and the last that have ended, the oldest first. 'banyan transfers show'"
-                    + " tells of each member.",
-            "state is what the node does with the file, or how it ended: complete, partial (some members do not have it), nobody (there"
-                    + " was no other member), cancelled or failed (also if a hook failed). At the node that sends the file, done and 'have it' are about all"
-                    + " receivers; at the others, done is what is here.",
-            "A narrow terminal shows fewer columns; a pipe gets all. received and sent are payload bytes over links since the node started; resumed is what it had before that; limit is"
-                    + " what each node may send of the file. rejected, if there are any, are chunks that came damaged and were"
-                    + " fetched again."
+            "List, limit or cancel transfers.",
+            "Lists the node's active and recently ended transfers, oldest first. A narrow terminal omits"
+                    + " some columns; piped output has all of them. The columns are:",
+            "  state     sending, receiving, complete, cancelled, failed (also if a hook",
+            "            failed), partial (some recipients lack the file), or",
+            "            nobody (there was no recipient)",
+            "  done      progress of all recipients on the source, otherwise of this node",
+            "  verified  recipients that have verified the file (source only)",
+            "  received  payload bytes received since the node started",
+            "  rejected  corrupt chunks that were requested again, if any",
+            "  sent      payload bytes sent since the node started",
+            "  limit     upload limit of each node for this transfer",
+            "  resumed   bytes that were already on disk when the node started"
         },
+        footer = {"banyan transfers", "banyan transfers show node-1/1700000000000/3"},
         subcommands = {ShowCommand.class, LimitCommand.class, CancelCommand.class})
 public final class TransfersCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON array.")
+    @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
 
     @Mixin

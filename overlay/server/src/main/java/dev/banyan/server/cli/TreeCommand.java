@@ -9,14 +9,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "tree",
         description = {
-            "Draws the tree of a running node's group, as all its members describe it at this moment.",
-            "For each: round trip to its parent, bytes that its parent has sent down to it since the parent started, and its"
-                    + " children."
-        })
+            "Draw the group's distribution tree.",
+            "Queries every member for its current position. Each line shows a member's round-trip time"
+                    + " to its parent, the bytes that the parent has sent to it since the parent started, and its"
+                    + " number of children."
+        },
+        footer = {"banyan tree"})
 public final class TreeCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

@@ -6,11 +6,14 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
 /** {@code banyan version}: what runs here, for reports of faults. */
-@Command(name = "version", description = "Prints the versions of Banyan, Java and the operating system.")
+@Command(
+        name = "version",
+        description = {"Print the Banyan, Java and operating system versions.", "Include this output in bug reports."},
+        footer = {"banyan version"})
 public final class VersionCommand implements Runnable, IVersionProvider {
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     /**

@@ -12,18 +12,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "why",
         description = {
-            "Prints why a member has its place in the tree: what made it change its parent, what spoke for the new one, and who was"
-                    + " turned down.",
-            "The member itself tells what it knew when it decided. A place costs the delay from the root and a part of the delay of its own"
-                    + " link."
-        })
+            "Explain how a member chose its parent.",
+            "Shows what caused the member's last change of parent, why it chose the new parent and which"
+                    + " candidates it rejected, with the values that it knew at the time.",
+            "A candidate's cost is the delay from the root through that candidate, plus a fraction of"
+                    + " the delay of the link to it."
+        },
+        footer = {"banyan why web-7"})
 public final class WhyCommand implements Runnable {
     private final Console console;
 
-    @Parameters(paramLabel = "NODE", description = "Name of a member of the group.")
+    @Parameters(paramLabel = "NODE", description = "The member name.")
     private String member = "";
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin

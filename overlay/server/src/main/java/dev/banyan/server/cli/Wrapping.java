@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Makes texts fit into a width without losing a figure. */
-final class Wrapping {
+public final class Wrapping {
     private static final String GAP = "~";
     /** Fewer characters of a name tell nobody which one it is. */
     static final int NAME_MIN = 8;
@@ -37,6 +37,23 @@ final class Wrapping {
             left = " ".repeat(indent) + left.substring(end + 1).stripLeading();
         }
         lines.add(left);
+        return lines;
+    }
+
+    /** Fills lines of at most {@code width} characters, breaking only at spaces. A longer word gets a line of its own. */
+    public static List<String> paragraph(String text, int width) {
+        List<String> lines = new ArrayList<>();
+        int start = 0;
+        while (text.length() - start > width) {
+            int end = text.lastIndexOf(' ', start + width);
+            end = end > start ? end : text.indexOf(' ', start + width);
+            if (end < 0) {
+                break;
+            }
+            lines.add(text.substring(start, end));
+            start = end + 1;
+        }
+        lines.add(text.substring(start));
         return lines;
     }
 

@@ -19,6 +19,6 @@ class CompletionCommandTest {
     @Test
     void helpSaysHowToLoadIt() {
         assertThat(recorded.run("completion", "--help")).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).contains("source <(./banyan completion)", "zsh");
+        assertThat(recorded.out()).contains("source <(banyan completion)", "zsh");
     }
 }

@@ -28,6 +28,13 @@ class WrappingTest {
     }
 
     @Test
+    void aParagraphFillsItsLinesAndNeverBreaksASettingName() {
+        assertThat(Wrapping.paragraph("a, one two three", 10)).containsExactly("a, one two", "three");
+        assertThat(Wrapping.paragraph("see banyan.bulk.keep or banyan.link.up-limit", 8))
+                .containsExactly("see", "banyan.bulk.keep", "or", "banyan.link.up-limit");
+    }
+
+    @Test
     void aNameKeepsItsBeginningAndMoreOfItsEnd() {
         assertThat(Wrapping.name("backup-2024-05-01.tar", 14))
                 .isEqualTo("backu~5-01.tar")

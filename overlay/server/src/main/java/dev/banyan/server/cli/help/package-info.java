@@ -1,0 +1,9 @@
+/**
+ * Renders the documentation of commands from their picocli annotations: {@code --help} and the manual page.
+ *
+ * <p>{@link dev.banyan.server.cli.help.CommandHelp} describes the conventions that a command's annotations follow.
+ */
+@NullMarked
+package dev.banyan.server.cli.help;
+
+import org.jspecify.annotations.NullMarked;
