@@ -15,7 +15,7 @@ import java.time.Instant;
  * @param bytes the total size of its files, in bytes
  * @param names the number of files, directories and symbolic links in it
  * @param hasOwners whether the files have the owners of the originals
- * @param since when it became the current version; for a previous version, when it was replaced
+ * @param since when it arrived; for a previous version, when it was replaced
  */
 public record ReleaseVersion(
         String name,

@@ -24,6 +24,7 @@ public record SubscribeOptions(Start start, SlowPolicy slowPolicy) {
          *
          * @param number the sequence number; at least 1
          */
+        @SuppressWarnings("JavaLangClash") // The name is part of the released API.
         record Number(long number) implements Start {
             public Number {
                 if (number < 1 || number == Long.MAX_VALUE) {
