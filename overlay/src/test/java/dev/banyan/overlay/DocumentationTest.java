@@ -2,18 +2,13 @@ package dev.banyan.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import dev.banyan.overlay.node.NodeConfig;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,20 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What README.md and the pages beside it tell users to type, and where they lead. */
+/** The Java examples in the manual compile, and the complete programs run. */
 class DocumentationTest {
-    private static final Path ROOT = Repository.ROOT;
-    private static final Path EMBED = ROOT.resolve("overlay/docs/guides/embed.md");
+    private static final Path EMBED = Manual.DOCS.resolve("guides/embed.md");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("class (\\w+)");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final Pattern OPTIONAL =
             Pattern.compile("[/\\\\](micrometer-|opentelemetry-|prometheus-|pekko-http|picocli)");
-    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]+)[^)]*\\)");
-    private static final Pattern ANCHOR = Pattern.compile("]\\((?!https?:)([^)#]*)#([^)]+)\\)");
-    /** What a program gets by such a name is a meter. */
-    private static final Pattern SETTING = Pattern.compile("(?<![.\\w])(?<!get\\(\")banyan(\\.[a-z0-9-]+)+");
-
     private static final String IMPORTS = "import dev.banyan.overlay.*; import java.nio.file.*; import java.time.*;"
             + " import java.util.*; import org.apache.pekko.actor.ActorSystem;";
 
@@ -45,46 +34,7 @@ class DocumentationTest {
     Path directory;
 
     static Stream<Path> pages() throws IOException {
-        try (Stream<Path> pages = Files.list(ROOT.resolve("overlay/docs"))) {
-            return Stream.concat(
-                    Stream.of(ROOT.resolve("README.md")),
-                    pages.filter(p -> p.toString().endsWith(".md")))
-                    .sorted()
-                    .toList()
-                    .stream();
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("pages")
-    void everyLinkLeadsToAFile(Path page) {
-        assertThat(LINK.matcher(read(page)).results().map(link -> link.group(1)))
-                .allSatisfy(link -> assertThat(page.resolveSibling(link)).exists());
-    }
-
-    @ParameterizedTest
-    @MethodSource("pages")
-    void everyAnchorLeadsToAHeading(Path page) {
-        assertThat(ANCHOR.matcher(read(page)).results()).allSatisfy(link -> {
-            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-            assertThat(read(target)
-                            .lines()
-                            .filter(line -> line.startsWith("#"))
-                            .map(line -> line.toLowerCase(Locale.ROOT)
-                                    .replaceAll("^#+ |[^\\w -]", "")
-                                    .replace(' ', '-')))
-                    .as(link.group())
-                    .contains(link.group(2));
-        });
-    }
-
-    @ParameterizedTest
-    @MethodSource("pages")
-    void everySettingExists(Path page) {
-        Config known = NodeConfig.allKeys();
-        assertThat(SETTING.matcher(read(page)).results().map(MatchResult::group))
-                .filteredOn(key -> !key.equals("banyan.yaml"))
-                .allMatch(known::hasPath);
+        return Manual.pages().stream().filter(page -> !javaIn(page).isEmpty());
     }
 
     @ParameterizedTest
@@ -143,11 +93,13 @@ class DocumentationTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(java.waitFor(5, TimeUnit.MINUTES)).as(read(output)).isTrue();
+            assertThat(java.waitFor(5, TimeUnit.MINUTES))
+                    .as(Manual.read(output))
+                    .isTrue();
         } finally {
             java.destroyForcibly();
         }
-        return read(output);
+        return Manual.read(output);
     }
 
     /** @return name of the class */
@@ -162,20 +114,15 @@ class DocumentationTest {
     }
 
     private static List<String> javaIn(Path page) {
-        return JAVA.matcher(read(page)).results().map(code -> code.group(1)).toList();
+        return JAVA.matcher(Manual.read(page))
+                .results()
+                .map(code -> code.group(1))
+                .toList();
     }
 
     private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0)) {
             return socket.getLocalPort();
-        }
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }
