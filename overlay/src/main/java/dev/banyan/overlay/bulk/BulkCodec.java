@@ -69,7 +69,7 @@ final class BulkCodec {
         try {
             return read(frame.type(), in);
         } catch (IndexOutOfBoundsException e) {
-            return new DecodedFrame.Malformed("frame type " + frame.type() + " is too short with "
+            return new DecodedFrame.Malformed("frame type " + frame.type() + " is truncated: "
                     + frame.payload().readableBytes() + " bytes");
         } catch (Refused e) {
             return new DecodedFrame.Malformed(e.reason);
@@ -103,8 +103,7 @@ final class BulkCodec {
             case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
-                new DecodedFrame.Control(
-                        new BulkFrame.PagesWanted(1 + index(in, "a wish for pages", header.pageCount())));
+                new DecodedFrame.Control(new BulkFrame.PagesWanted(1 + index(in, "page request", header.pageCount())));
             case PAGE -> page(in);
             case CHUNK -> chunk(in);
             default -> throw new Refused("frame type " + type + " is unknown on a bulk link");
@@ -115,7 +114,7 @@ final class BulkCodec {
         int first = index(in, "have", header.chunkCount());
         int last = index(in, "have", header.chunkCount());
         if (first > last) {
-            throw new Refused("have from chunk " + first + " to " + last);
+            throw new Refused("invalid have range: chunk " + first + " to " + last);
         }
         return new DecodedFrame.Control(new BulkFrame.Have(first, last));
     }
@@ -133,14 +132,14 @@ final class BulkCodec {
     private DecodedFrame request(ByteBuf in) throws Refused {
         int count = in.readUnsignedShort();
         if (count == 0 || count > REQUEST_MAX) {
-            throw new Refused("request of " + count + " chunks, allowed are 1 to " + REQUEST_MAX);
+            throw new Refused("request of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
         }
         List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
         int before = -1;
         for (int i = 0; i < count; i++) {
             int index = index(in, "request", header.chunkCount());
             if (index <= before) {
-                throw new Refused("request of chunk " + index + " after " + before);
+                throw new Refused("request is out of order: chunk " + index + " after " + before);
             }
             indexes.add(index);
             before = index;
@@ -154,7 +153,7 @@ final class BulkCodec {
         in.readBytes(digest);
         BulkFrame.End end = new BulkFrame.End(fileBytes, HexFormat.of().formatHex(digest), in.readInt());
         if (!end.isRight()) {
-            throw new Refused("the end of the stream is not as the source made it: its checksum is another");
+            throw new Refused("checksum mismatch in the end-of-stream frame");
         }
         return new DecodedFrame.Control(end);
     }
@@ -164,12 +163,12 @@ final class BulkCodec {
         int bytes = in.readableBytes() - PAGE_CHECK_BYTES;
         int expected = header.pageBytes(page) + header.pageSumBytes(page);
         if (bytes != expected) {
-            throw new Refused("page " + page + " with " + bytes + " instead of " + expected + " bytes");
+            throw new Refused("page " + page + " has " + bytes + " instead of " + expected + " bytes");
         }
         int begin = in.readerIndex() - INDEX_BYTES;
         int end = in.readerIndex() + bytes;
         if (pageCheck(in.nioBuffer(begin, end - begin)) != in.getInt(end)) {
-            throw new Refused("page " + page + " is not as the source made it: its checksum is another");
+            throw new Refused("page " + page + " has a checksum mismatch");
         }
         return new DecodedFrame.Page(page, header.pageBytes(page));
     }
@@ -192,7 +191,7 @@ final class BulkCodec {
         // The last one of a stream may be shorter, and only the core knows which that is.
         boolean fits = in.readableBytes() == most || header.isStream() && in.readableBytes() < most;
         if (!fits) {
-            throw new Refused("chunk " + index + " with " + in.readableBytes() + " instead of " + most + " bytes");
+            throw new Refused("chunk " + index + " has " + in.readableBytes() + " instead of " + most + " bytes");
         }
         return new DecodedFrame.Chunk(index, in.readableBytes());
     }
@@ -200,7 +199,7 @@ final class BulkCodec {
     private static int index(ByteBuf in, String what, int count) throws Refused {
         long index = in.readUnsignedInt();
         if (index >= count) {
-            throw new Refused(what + " names number " + index + " of " + count);
+            throw new Refused(what + " index " + index + " is out of range; the count is " + count);
         }
         return (int) index;
     }
@@ -208,7 +207,7 @@ final class BulkCodec {
     private static long sum(ByteBuf in, String what) throws Refused {
         long bytes = in.readLong();
         if (bytes < 0 || bytes > BYTES_MAX) {
-            throw new Refused(what + " of " + Long.toUnsignedString(bytes) + " bytes");
+            throw new Refused(what + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
         }
         return bytes;
     }
@@ -216,7 +215,7 @@ final class BulkCodec {
     private static Bitmap bitmap(ByteBuf in, String what, int most) throws Refused {
         long size = in.readUnsignedInt();
         if (size > most) {
-            throw new Refused("have-map of " + size + " " + what + ", there are " + most);
+            throw new Refused("have-map of " + size + " " + what + "; the maximum is " + most);
         }
         byte[] bytes = new byte[Bitmap.bytesFor((int) size)];
         in.readBytes(bytes);

@@ -95,7 +95,7 @@ final class BulkLinkPort implements LinkListener {
         long waiting = inboxBytes + costBytes;
         if (waiting > runner.inboxLimitBytes()) {
             payload.release();
-            refuse(from, waiting + " bytes wait to be looked at, more than any grant allows");
+            refuse(from, waiting + " unprocessed bytes exceed the credit of the link");
             return;
         }
         inboxBytes = waiting;

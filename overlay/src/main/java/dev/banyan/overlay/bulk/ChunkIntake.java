@@ -107,7 +107,7 @@ final class ChunkIntake {
                 e -> {
                     shared.release();
                     // No fault of the peer or the disk; whoever waits for this member is to hear of it.
-                    throw new IllegalStateException("chunk " + index + " could not be checked", e);
+                    throw new IllegalStateException("chunk " + index + " could not be verified", e);
                 },
                 right -> right && store ? writes.task(index, shared.retain()) : null));
     }
@@ -142,7 +142,7 @@ final class ChunkIntake {
     private ByteBuf take(long handle) {
         ByteBuf payload = received.remove(handle);
         if (payload == null) {
-            throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not held");
+            throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not in memory");
         }
         return payload;
     }

@@ -24,7 +24,7 @@ final class ChunkMemory {
         ByteBuf before = inHand.put(index, frame);
         if (before != null) {
             before.release();
-            throw new IllegalStateException("chunk " + index + " is in hand twice");
+            throw new IllegalStateException("chunk " + index + " is already in memory");
         }
     }
 

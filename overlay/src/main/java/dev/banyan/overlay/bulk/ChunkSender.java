@@ -126,7 +126,7 @@ final class ChunkSender {
     private List<Outgoing> takeWaiting(int index) {
         List<Outgoing> waiting = reading.remove(index);
         if (waiting == null) {
-            throw new IllegalStateException("nobody waits for chunk " + index);
+            throw new IllegalStateException("no link is waiting for chunk " + index);
         }
         waiting.removeIf(outgoing -> outgoing.dropped);
         return waiting;

@@ -160,7 +160,7 @@ final class DeltaTransfer {
                     goOn(former);
                 },
                 failure -> {
-                    LOG.info("the former {} is of no more use: {}", header.fileName(), failure.getMessage());
+                    LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
                     disk.run(former::close, closed -> end(), this::failed);
                 });
     }
@@ -187,7 +187,7 @@ final class DeltaTransfer {
     }
 
     private void failed(StoreException failure) {
-        LOG.info("the former {} is of no use: {}", header.fileName(), failure.getMessage());
+        LOG.info("cannot reuse the previous version of {}: {}", header.fileName(), failure.getMessage());
         end();
     }
 
@@ -196,7 +196,7 @@ final class DeltaTransfer {
         stage = Stage.OVER;
         if (!stopped) {
             LOG.info(
-                    "{} takes {} of {} bytes from the former {}",
+                    "transfer {} reused {} of {} bytes from the previous version of {}",
                     header.id(),
                     foundBytes,
                     header.fileBytes(),

@@ -113,8 +113,8 @@ final class DiskQueue {
         } catch (StoreException e) {
             result = () -> task.failed.accept(e);
         } catch (RuntimeException | Error e) {
-            LOG.error("file work of a transfer failed unexpectedly; the transfer gets the failure", e);
-            StoreException failure = new StoreException(StoreException.Kind.IO, "file work failed: " + e, e);
+            LOG.error("a disk task of a transfer failed unexpectedly", e);
+            StoreException failure = new StoreException(StoreException.Kind.IO, "disk task failed: " + e, e);
             result = () -> task.failed.accept(failure);
         }
         Runnable told = result;
@@ -131,7 +131,7 @@ final class DiskQueue {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop of this node has ended", e);
+            LOG.debug("the event loop has shut down", e);
         }
     }
 

@@ -130,7 +130,7 @@ public final class DownloadWriter {
         if (length > header.fileBytes() - position) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,
-                    "more came than the " + header.fileBytes() + " bytes that were announced");
+                    "the origin sent more than the announced " + header.fileBytes() + " bytes");
         }
         IncomingFile store = file.open();
         int done = 0;

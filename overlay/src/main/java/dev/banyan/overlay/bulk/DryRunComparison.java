@@ -58,7 +58,7 @@ final class DryRunComparison {
                             : null;
             return new DryRunComparison(header, directory, pages, former);
         } catch (IOException e) {
-            throw StoreException.of("look at", target, e);
+            throw StoreException.of("inspect", target, e);
         }
     }
 

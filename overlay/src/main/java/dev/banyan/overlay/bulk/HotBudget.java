@@ -59,7 +59,7 @@ public final class HotBudget {
     void giveBack(long bytes) {
         long after = used.addAndGet(-bytes);
         if (after < 0) {
-            throw new IllegalStateException("more hot bytes given back than reserved: " + after);
+            throw new IllegalStateException("more hot bytes released than reserved: " + after);
         }
     }
 }

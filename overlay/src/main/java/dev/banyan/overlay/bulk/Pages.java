@@ -201,7 +201,7 @@ final class Pages {
     private byte[] frame(int page) {
         byte[] frame = page < frames.length ? frames[page] : null;
         if (frame == null) {
-            throw new IllegalStateException("page " + page + " of " + header.id() + " is not held");
+            throw new IllegalStateException("page " + page + " of " + header.id() + " is not available");
         }
         return frame;
     }

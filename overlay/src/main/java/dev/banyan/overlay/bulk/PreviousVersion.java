@@ -179,7 +179,12 @@ final class PreviousVersion {
                     position, length, Unpooled.wrappedBuffer(into, from, length).clear());
             unreadable = 0;
         } catch (StoreException e) {
-            LOG.debug("{} bytes from {} of the former {} are not looked at", length, position, header.fileName(), e);
+            LOG.debug(
+                    "skipping {} bytes at offset {} of the previous version of {}",
+                    length,
+                    position,
+                    header.fileName(),
+                    e);
             Arrays.fill(into, from, from + length, (byte) 0);
             unreadable++;
         }

@@ -230,7 +230,7 @@ final class Recovery {
             tellRecovered();
         } else if (waiting.isEmpty() && leftBytes > 0) {
             LOG.info(
-                    "{} took up {} of the {} bytes of {} that an earlier transfer left",
+                    "transfer {} reused {} of the {} bytes in the partial copy of {}",
                     header.id(),
                     foundBytes,
                     leftBytes,
@@ -324,7 +324,7 @@ final class Recovery {
         meter.resumed(bytes, right.cardinality());
         if (checkedChunks > 0) {
             LOG.info(
-                    "{} goes on with {} of {} bytes of {} that are there; {} chunks were claimed and not right",
+                    "transfer {} resumes with {} of {} bytes of {}; {} stored chunks failed verification",
                     header.id(),
                     bytes,
                     header.fileBytes(),

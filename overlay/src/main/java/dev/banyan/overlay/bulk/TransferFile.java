@@ -168,7 +168,7 @@ final class TransferFile {
             throw failure;
         }
         if (closed || directory == null) {
-            throw new StoreException(StoreException.Kind.IO, "the file of " + header.id() + " is not being written");
+            throw new StoreException(StoreException.Kind.IO, "the file of " + header.id() + " is not open for writing");
         }
         if (copy == null) {
             try {
@@ -263,7 +263,7 @@ final class TransferFile {
                     ? Optional.of(SourceFile.open(target, opener))
                     : Optional.empty();
         } catch (IOException e) {
-            throw StoreException.of("look at", target, e);
+            throw StoreException.of("inspect", target, e);
         }
     }
 
@@ -276,7 +276,7 @@ final class TransferFile {
                 frame.release();
             }
         } catch (StoreException e) {
-            LOG.debug("chunk {} of {} is claimed and cannot be read", index, header.id(), e);
+            LOG.debug("cannot read the stored chunk {} of {}", index, header.id(), e);
             return false;
         }
     }
@@ -306,8 +306,8 @@ final class TransferFile {
             if (!pages.checkOf(index).matches(frame)) {
                 throw new StoreException(
                         StoreException.Kind.SOURCE_CHANGED,
-                        "the former " + header.fileName() + " was changed while it was compared with the new one; send"
-                                + " it again");
+                        "the previous version of " + header.fileName()
+                                + " was modified during the transfer; send the file again");
             }
             store(index, frame, () -> pages.digests(header.pageOf(index)));
         } finally {
@@ -350,7 +350,7 @@ final class TransferFile {
     /** What is to be told of the chunks of a page of the original. */
     Fingerprints fingerprints(int page) throws StoreException {
         if (!(source instanceof SourceContent original)) {
-            throw new IllegalStateException("only the source makes digest pages, not the receiver of " + header.id());
+            throw new IllegalStateException("only the source computes the digest pages of " + header.id());
         }
         long from = header.chunkOffset(header.firstChunk(page));
         long bytes = Math.min((long) header.chunksPerPage() * header.chunkBytes(), header.fileBytes() - from);
@@ -362,7 +362,7 @@ final class TransferFile {
         if (header.pageCount() > 0 && !Arrays.equals(pages.fileDigest(), pages.claimedFileDigest())) {
             throw new StoreException(
                     StoreException.Kind.IO,
-                    "the digest of " + header.fileName() + " is not the one its source gave; send it again");
+                    "the digest of " + header.fileName() + " does not match the source's; send it again");
         }
     }
 

@@ -170,8 +170,8 @@ public final class TransferRunner {
     public static TransferRunner send(Wiring wiring, TransferCore core, SourceContent source) {
         TransferHeader header = core.header();
         if (source.sizeBytes() != header.fileBytes()) {
-            throw new IllegalArgumentException("the header of " + header.id() + " says " + header.fileBytes()
-                    + " bytes, " + source.path() + " has " + source.sizeBytes());
+            throw new IllegalArgumentException("the header of " + header.id() + " announces " + header.fileBytes()
+                    + " bytes, but " + source.path() + " has " + source.sizeBytes());
         }
         TransferFile file = TransferFile.original(header, source, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
@@ -448,13 +448,13 @@ public final class TransferRunner {
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("{}: the event loop of this node has ended", core.header().id());
+            LOG.debug("{}: the event loop has shut down", core.header().id());
         }
     }
 
     void opened(BulkLinkPort port, Link link) {
         if (over) {
-            link.close("the transfer is over at this node");
+            link.close("the transfer has ended on this node");
             return;
         }
         port.open(++lastLinkNumber, link);
@@ -565,7 +565,7 @@ public final class TransferRunner {
 
     /** A fault of this program: the transfer ends at this node, the node goes on. */
     private void crash(RuntimeException fault) {
-        LOG.error("transfer {} fails at this node by an internal error", header().id(), fault);
+        LOG.error("transfer {} failed on this node with an internal error", header().id(), fault);
         if (!over) {
             end();
             wiring.listener().stateChanged(new MemberState.Failed("internal error: " + fault));
@@ -623,7 +623,7 @@ public final class TransferRunner {
         ports.clear();
         for (BulkLinkPort port : open) {
             sender.dropAll(port);
-            closeLink(port, "the transfer is over at this node");
+            closeLink(port, "the transfer has ended on this node");
         }
         intake.close();
         memory.close();

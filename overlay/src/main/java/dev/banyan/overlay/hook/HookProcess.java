@@ -1,6 +1,7 @@
 package dev.banyan.overlay.hook;
 
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class HookProcess {
             process = builder.start();
             process.getOutputStream().close();
         } catch (IOException e) {
-            return Optional.of(HookRun.failed("the hook cannot be started: " + e.getMessage() + advice(e), List.of()));
+            return Optional.of(HookRun.failed("cannot start the hook: " + e.getMessage() + advice(e), List.of()));
         }
         long startedNanos = System.nanoTime();
         try (InputStream written = process.getInputStream()) {
@@ -66,7 +67,8 @@ final class HookProcess {
                 if (System.nanoTime() - startedNanos > timeout.toNanos()) {
                     end(process);
                     return Optional.of(HookRun.failed(
-                            "ended after " + timeout.toSeconds() + " s (banyan.receive.hook-timeout)", output.lines()));
+                            "timed out after " + Durations.text(timeout) + " (banyan.receive.hook-timeout)",
+                            output.lines()));
                 }
                 if (!wrote && process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
                     readRest(written);
@@ -75,8 +77,7 @@ final class HookProcess {
             }
         } catch (IOException e) {
             end(process);
-            return Optional.of(
-                    HookRun.failed("the output of the hook cannot be read: " + e.getMessage(), output.lines()));
+            return Optional.of(HookRun.failed("cannot read the output of the hook: " + e.getMessage(), output.lines()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             end(process);

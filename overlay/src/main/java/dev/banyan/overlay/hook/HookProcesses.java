@@ -49,7 +49,9 @@ final class HookProcesses {
             return;
         }
         if (!endsAfter(ProcessHandle::destroyForcibly, run, started, KILLS_MAX, true)) {
-            LOG.warn("processes that a hook has started run still, perhaps as other users: {}", living(run, started));
+            LOG.warn(
+                    "cannot terminate processes started by a hook; they may belong to another user: {}",
+                    living(run, started));
         }
     }
 

@@ -29,7 +29,7 @@ public final class HookProgram {
             String name = settings.command().get(0);
             whyNot(name).ifPresent(why -> {
                 throw receive.unavailable(
-                        KEY, "must begin with a program that this user can start, was '" + name + "': " + why);
+                        KEY, "must begin with a program that this user can execute, was '" + name + "': " + why);
             });
         }
     }
@@ -39,11 +39,11 @@ public final class HookProgram {
             if (name.indexOf('/') < 0) {
                 return onPath(name).isPresent()
                         ? onPath(name).flatMap(HookProgram::whyNot)
-                        : Optional.of("no directory of PATH has it; write its whole path");
+                        : Optional.of("not found on PATH; use an absolute path");
             }
             return whyNot(Path.of(name));
         } catch (InvalidPathException e) {
-            return Optional.of("it is no path");
+            return Optional.of("it is not a valid path");
         }
     }
 
@@ -57,16 +57,16 @@ public final class HookProgram {
 
     private static Optional<String> whyNot(Path program) {
         if (!Files.isRegularFile(program)) {
-            return Optional.of(Files.exists(program) ? "it is no file" : "there is no such file");
+            return Optional.of(Files.exists(program) ? "it is not a regular file" : "no such file");
         }
         if (!Files.isExecutable(program)) {
-            return Optional.of("it may not be run; chmod +x makes it a program");
+            return Optional.of("it is not executable; run chmod +x on it");
         }
         return interpreter(program)
                 .filter(interpreter -> !Files.isExecutable(Path.of(interpreter)))
                 .map(interpreter -> "its first line names the interpreter '"
-                        + interpreter.replace("\r", "\\r") + "', which is not there"
-                        + (interpreter.endsWith("\r") ? "; save it with line ends of Unix" : ""));
+                        + interpreter.replace("\r", "\\r") + "', which does not exist or is not executable"
+                        + (interpreter.endsWith("\r") ? "; save it with Unix line endings" : ""));
     }
 
     /** Of a script; one that cannot be read may be a program all the same. */

@@ -66,7 +66,7 @@ final class HookRecords {
         try {
             Files.deleteIfExists(fileOf(note.target(), note.transfer()));
         } catch (IOException e) {
-            LOG.warn("the note of a hook for {} stays: {}", note.target(), e.toString());
+            LOG.warn("cannot delete the hook record for {}: {}", note.target(), e.toString());
         }
     }
 
@@ -90,7 +90,7 @@ final class HookRecords {
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.error("it is not known which hooks are owed: {} cannot be read: {}", directory, e.toString());
+            LOG.error("pending hooks will not run: cannot read {}: {}", directory, e.toString());
         }
         return notes;
     }
@@ -99,14 +99,13 @@ final class HookRecords {
         try {
             HookRecord note = MAPPER.readValue(Files.readAllBytes(file), HookRecord.class);
             if (note.format() != HookRecord.FORMAT) {
-                throw new IOException(
-                        "it has the format " + note.format() + ", this Banyan reads " + HookRecord.FORMAT);
+                throw new IOException("unsupported format " + note.format() + ", expected " + HookRecord.FORMAT);
             }
             return Optional.of(note);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.error("a hook may be owed that does not run: {} cannot be read: {}", file, e.toString());
+            LOG.error("a pending hook may not run: cannot read {}: {}", file, e.toString());
             return Optional.empty();
         }
     }

@@ -27,7 +27,8 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         List<String> from = receive.texts("hook-from");
         for (String name : from) {
             if (!Names.NODE.matcher(name).matches()) {
-                throw receive.bad("hook-from", "must be names of nodes, such as [\"build-1\"], one was '" + name + "'");
+                throw receive.bad(
+                        "hook-from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
             }
         }
         return new HookSettings(command, from, receive.positiveDuration("hook-timeout"));

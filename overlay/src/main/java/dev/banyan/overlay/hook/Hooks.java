@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -141,10 +142,12 @@ public final class Hooks implements AutoCloseable {
                 arrive(new Job(note, how -> {}));
             } else {
                 LOG.warn(
-                        "the hook for the {} that {} has sent was not finished, and runs no more: {}",
+                        "dropping the unfinished hook for {} from {}: {}",
                         note.target(),
                         note.source(),
-                        note.hasItsName() ? "banyan.receive does not have it run" : "something else has this name now");
+                        note.hasItsName()
+                                ? "banyan.receive no longer enables it for this source"
+                                : "the path has since been replaced");
                 notes.remove(note);
             }
         }
@@ -179,7 +182,7 @@ public final class Hooks implements AutoCloseable {
             }
             return new Owed(known.orElse(note));
         } catch (IOException e) {
-            throw StoreException.of("note the hook for", target, e);
+            throw StoreException.of("record the pending hook for", target, e);
         }
     }
 
@@ -214,7 +217,7 @@ public final class Hooks implements AutoCloseable {
                 turn.next = waiting;
             } else {
                 HookRun unfinished =
-                        HookRun.failed("the node stopped before the hook had ended; send the file again", List.of());
+                        HookRun.failed("the node stopped before the hook finished; send the file again", List.of());
                 told.accept(note.flatMap(HookRecord::result).orElse(last.over() ? last : unfinished));
             }
         });
@@ -228,7 +231,11 @@ public final class Hooks implements AutoCloseable {
             skip(job);
         } else if (turn == null && turns.size() >= NAMES_MAX) {
             notes.remove(job.note());
-            tell(job, HookRun.failed("hooks for " + NAMES_MAX + " other names wait here; send it again", List.of()));
+            tell(
+                    job,
+                    HookRun.failed(
+                            "the hook queue is full (" + NAMES_MAX + " other names are waiting); send it again",
+                            List.of()));
         } else if (turn == null) {
             turns.put(target, new Turn(job));
             begin(job.note());
@@ -275,7 +282,7 @@ public final class Hooks implements AutoCloseable {
             if (stopping) {
                 process.stop();
             }
-            LOG.info("runs the hook for {} of {}", note.target(), note.source());
+            LOG.info("running the hook for {} from {}", note.target(), note.source());
             try {
                 Optional<HookRun> result = process.run();
                 result.ifPresent(how -> log(note, how));
@@ -340,14 +347,19 @@ public final class Hooks implements AutoCloseable {
         if (how.isEmpty()) {
             tell(
                     turn.now,
-                    HookRun.failed("the node stopped meanwhile; the hook runs again at its next start", List.of()));
+                    HookRun.failed(
+                            "the node stopped while the hook was running; it will run again when the node starts",
+                            List.of()));
             return;
         }
         try {
             notes.write(note.ended(how.get()));
             removeOthersThatHaveEnded(note);
         } catch (IOException e) {
-            LOG.warn("the hook for {} runs again when this node starts: {}", note.target(), e.toString());
+            LOG.warn(
+                    "cannot record the result of the hook for {}, so it will run again when the node starts: {}",
+                    note.target(),
+                    e.toString());
         }
         recordSuccess(note, how.get());
         tell(turn.now, how.get());
@@ -369,9 +381,9 @@ public final class Hooks implements AutoCloseable {
 
     private static void log(HookRecord note, HookRun how) {
         if (how.worked()) {
-            LOG.info("the hook for {} has worked", note.target());
+            LOG.info("the hook for {} succeeded", note.target());
         } else {
-            LOG.warn("the hook for {} has failed (exit code {}): {}", note.target(), how.exitCode(), how.output());
+            LOG.warn("the hook for {} failed (exit code {}): {}", note.target(), how.exitCode(), how.output());
         }
     }
 
@@ -401,7 +413,7 @@ public final class Hooks implements AutoCloseable {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("hooks have not ended within {} s", STOP_TIME.toSeconds());
+                LOG.warn("hooks did not stop within {}", Durations.text(STOP_TIME));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -44,15 +44,15 @@ record Activations(
         if (!ReleaseClock.isPlausible(header.stamp().millis(), clock.millis())) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "the clock reading " + header.stamp().millis() + " of "
-                            + header.id().source() + " is impossible; check that node");
+                    "the timestamp " + header.stamp().millis() + " from "
+                            + header.id().source() + " is implausible; check the clock of that node");
         }
         Verdict verdict = history.judge(header.stamp());
         if (verdict == Verdict.SUPERSEDED) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "superseded by a later release or rollback ("
-                            + history.applied().transfer() + "); repeat the command if this version is wanted");
+                            + history.applied().transfer() + "); run the command again to make this version current");
         }
         return verdict == Verdict.REPEAT;
     }

@@ -79,7 +79,7 @@ final class DirectoryContent implements SourceContent {
             ManifestIndex index = ManifestIndex.of(bytesOf(table), table.size(), contentBytes);
             return new DirectoryContent(root, table, index, contentBytes, opener, keeping);
         } catch (IOException e) {
-            StoreException failure = StoreException.of("read the table of", root, e);
+            StoreException failure = StoreException.of("read the manifest of", root, e);
             try {
                 table.close();
             } catch (IOException again) {
@@ -147,10 +147,10 @@ final class DirectoryContent implements SourceContent {
     private void checkUnchanged(ManifestEntry file, Path path) throws IOException {
         BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         if (now.size() != file.sizeBytes()) {
-            throw changed(file, "it had " + file.sizeBytes() + " bytes, now " + now.size());
+            throw changed(file, "its size changed from " + file.sizeBytes() + " to " + now.size() + " bytes");
         }
         if (!isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
-            throw changed(file, "it was written at " + now.lastModifiedTime());
+            throw changed(file, "it was modified at " + now.lastModifiedTime());
         }
     }
 
@@ -167,7 +167,7 @@ final class DirectoryContent implements SourceContent {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
                 "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + how
-                        + "; send it again when nobody writes to it");
+                        + "; send it again when it is no longer being modified");
     }
 
     @Override
@@ -184,7 +184,7 @@ final class DirectoryContent implements SourceContent {
         try {
             table.close();
         } catch (IOException e) {
-            throw StoreException.of("close the table of", root, e);
+            throw StoreException.of("close the manifest of", root, e);
         }
     }
 }

@@ -110,7 +110,7 @@ final class DirectoryFinisher {
         }
         if (names != left.names) {
             requireFilesOf(left.entry);
-            throw sameNames(left.entry.text() + " has " + left.names + " names, and " + names + " files came of them");
+            throw sameNames(left.entry.text() + " has " + left.names + " entries, but " + names + " were created");
         }
         giveTraits(left.entry, left.path);
     }
@@ -129,7 +129,7 @@ final class DirectoryFinisher {
     /** An interrupted run may have made the link. A directory is another one of the tree, whose name is the same for the file system. */
     private static void clear(Path path, ManifestEntry entry) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw sameNames(entry.text() + " is a link and a directory");
+            throw sameNames(entry.text() + " is both a link and a directory");
         }
         Files.deleteIfExists(path);
     }
@@ -137,8 +137,8 @@ final class DirectoryFinisher {
     private static StoreException sameNames(String which) {
         return new StoreException(
                 Kind.NAME_REFUSED,
-                "refused the directory: " + which
-                        + "; the file system there takes some names for the same, such as a and A");
+                "rejected the directory: " + which
+                        + "; the recipient's file system does not distinguish some of its names, such as a and A");
     }
 
     /**
@@ -166,7 +166,7 @@ final class DirectoryFinisher {
     private void finishFile(ManifestEntry entry, Path path) throws IOException {
         BasicFileAttributes there = look(entry, path);
         if (there != null && !there.isRegularFile()) {
-            throw sameNames(entry.text() + " is a file and something else");
+            throw sameNames(entry.text() + " is both a file and an entry of another type");
         }
         if (there == null || there.size() != entry.sizeBytes()) {
             try (FileChannel channel = PrivateFile.open(path, opener)) {
@@ -222,12 +222,12 @@ final class DirectoryFinisher {
                 !parent.isEmpty();
                 parent = ManifestEntry.parentOf(parent)) {
             if (!Files.isDirectory(root.resolve(RawNames.toPath(parent)), LinkOption.NOFOLLOW_LINKS)) {
-                throw ManifestReader.damaged(link.text() + " is a hard link to something that is not in it");
+                throw ManifestReader.damaged(link.text() + " is a hard link to a path outside the directory");
             }
         }
         Path target = root.resolve(RawNames.toPath(link.target()));
         if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw ManifestReader.damaged(link.text() + " is a hard link to no file");
+            throw ManifestReader.damaged(link.text() + " is a hard link to something other than a file");
         }
         return target;
     }

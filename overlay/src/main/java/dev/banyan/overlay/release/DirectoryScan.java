@@ -148,9 +148,8 @@ final class DirectoryScan {
         if (path.length() > ManifestReader.PATH_BYTES_MAX) {
             throw new StoreException(
                     Kind.IO,
-                    "cannot send " + root + ": a path in it has " + path.length() + " bytes, at most "
-                            + ManifestReader.PATH_BYTES_MAX + " are possible: " + RawNames.text(path.substring(0, 80))
-                            + "...");
+                    "cannot send " + root + ": a path in it has " + path.length() + " bytes, the maximum is "
+                            + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.text(path.substring(0, 80)) + "...");
         }
         switch (facts.type()) {
             case DIRECTORY -> table.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, facts, ""));
@@ -224,7 +223,7 @@ final class DirectoryScan {
             boolean same = (now.modified().equals(entry.modified()) || partial.contains(entry.path()))
                     && (entry.kind() != ManifestEntry.Kind.FILE || now.sizeBytes() == entry.sizeBytes());
             if (!same) {
-                throw changed(entry.text() + " was written at " + now.modified());
+                throw changed(entry.text() + " was modified at " + now.modified());
             }
         }
     }
@@ -232,15 +231,16 @@ final class DirectoryScan {
     private StoreException changed(String how) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
-                "the directory " + root + " changed while it was read: " + how
-                        + "; send it again when nobody writes to it, or leave that out with --exclude");
+                "the directory " + root + " changed while it was being scanned: " + how
+                        + "; send it again when it is no longer being modified, or skip the file with --exclude");
     }
 
     private StoreException unreadable(String file, IOException cause) {
         return new StoreException(
                 Kind.IO,
                 "cannot send " + root + ": user " + System.getProperty("user.name")
-                        + ", who runs this node, may not read " + file + "; permit it, or leave it out with --exclude",
+                        + ", who runs this node, has no read permission for " + file
+                        + "; grant it, or skip the path with --exclude",
                 cause);
     }
 }

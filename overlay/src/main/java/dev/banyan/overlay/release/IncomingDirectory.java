@@ -64,7 +64,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private @Nullable IOException moveFailure;
 
     private @Nullable ChunkFile landed;
-    /** It was given up, and what came of it is gone, or some of it. */
+    /** The transfer was aborted, and its files are deleted or being deleted. */
     private boolean removed;
     /** Its files get the modes that they keep. */
     private volatile boolean finishing;
@@ -250,7 +250,7 @@ final class IncomingDirectory implements DirectoryCopy {
         try {
             stream.read(position, length, known);
             if (!known.equals(bytes)) {
-                throw ManifestReader.damaged("its source sends another one under the same version");
+                throw ManifestReader.damaged("the source sent a different manifest for the same version");
             }
         } finally {
             known.release();
@@ -288,7 +288,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = pathOf(file);
         if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw new FileNotFoundException(path + " is not there any more");
+            throw new FileNotFoundException(path + " no longer exists");
         }
         try (FileChannel channel = openToRead(path)) {
             new SparseFile(channel, file.sizeBytes()).read(position, length, into);
@@ -310,7 +310,7 @@ final class IncomingDirectory implements DirectoryCopy {
     @Override
     public void complete() throws IOException {
         if (index == null) {
-            throw new IOException("its table is not the one that its source has named");
+            throw new IOException("the manifest does not match the announced digest");
         }
     }
 
@@ -336,7 +336,7 @@ final class IncomingDirectory implements DirectoryCopy {
         lock.writeLock().lock();
         try {
             if (removed) {
-                throw new IOException(header.id() + " was given up");
+                throw new IOException(header.id() + " was aborted");
             }
             beforeName.about(root);
             landed = landing.land(holder, known, withOwners);

@@ -56,7 +56,7 @@ final class Integrity {
             ManifestEntry entry = entries.next();
             try {
                 if (!isIntact(entry)) {
-                    return Optional.of(entry.text() + " was changed");
+                    return Optional.of(entry.text() + " was modified");
                 }
             } catch (NoSuchFileException e) {
                 return Optional.of(entry.text() + " is missing");
@@ -64,7 +64,7 @@ final class Integrity {
                 hashes = false;
             }
         }
-        Optional<String> suspect = touched.map(file -> file + " was changed");
+        Optional<String> suspect = touched.map(file -> file + " was modified");
         if (!hashes) {
             return suspect;
         }

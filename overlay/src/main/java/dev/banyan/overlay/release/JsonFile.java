@@ -26,14 +26,14 @@ final class JsonFile {
     static <T> T read(Path file, Class<T> type) throws IOException {
         T value = MAPPER.readValue(Files.readAllBytes(file), type);
         if (value == null) {
-            throw new IOException(file + " holds no JSON object");
+            throw new IOException(file + " does not contain a JSON object");
         }
         return value;
     }
 
     static void requireFormat(int found, int known) throws IOException {
         if (found != known) {
-            throw new IOException("it has the format " + found + ", this Banyan reads " + known);
+            throw new IOException("unsupported format " + found + ", expected " + known);
         }
     }
 

@@ -69,7 +69,7 @@ final class ManifestIndex {
         }
         if (count == 0 || reader.nextContentAt() != contentBytes) {
             throw ManifestReader.damaged(
-                    "its files have " + reader.nextContentAt() + " bytes, and " + contentBytes + " are sent");
+                    "its files have " + reader.nextContentAt() + " bytes, but " + contentBytes + " were announced");
         }
         int blocks = (count + ManifestWriter.BLOCK - 1) / ManifestWriter.BLOCK;
         return new ManifestIndex(

@@ -86,14 +86,14 @@ final class ManifestReader {
         contentAt = nextContentAt;
         nextContentAt += size;
         if (nextContentAt < 0) {
-            throw damaged("its files have more bytes than can be counted");
+            throw damaged("the total size of its files overflows");
         }
         return new ManifestEntry(kind, path, mode, modified, size, target, owner, group);
     }
 
     private static ManifestEntry.Kind kind(int number) throws StoreException {
         if (number >= KINDS.length) {
-            throw damaged("there is no kind " + number);
+            throw damaged("unknown entry type " + number);
         }
         return KINDS[number];
     }
@@ -104,7 +104,7 @@ final class ManifestReader {
         try {
             return Instant.ofEpochSecond(folded >>> 1 ^ -(folded & 1), nanos);
         } catch (DateTimeException e) {
-            throw damaged("there is no such time: " + e.getMessage());
+            throw damaged("invalid modification time: " + e.getMessage());
         }
     }
 
@@ -126,12 +126,12 @@ final class ManifestReader {
             value |= (next & 0x7FL) << shift;
             if (next < 0x80) {
                 if (value > most) {
-                    throw damaged("the " + what + " " + value + " is above " + most);
+                    throw damaged("the " + what + " " + value + " exceeds " + most);
                 }
                 return value;
             }
         }
-        throw damaged("the " + what + " has no end");
+        throw damaged("the " + what + " is not terminated");
     }
 
     private int readByte() throws IOException {
@@ -155,6 +155,6 @@ final class ManifestReader {
     static StoreException damaged(String why) {
         return new StoreException(
                 StoreException.Kind.NAME_REFUSED,
-                "refused the directory: its table is damaged or was made to do harm: " + why);
+                "rejected the directory: its manifest is corrupt or malicious: " + why);
     }
 }

@@ -22,7 +22,7 @@ final class ManifestRules {
     void check(ManifestEntry entry) throws StoreException {
         if (!begun) {
             if (entry.kind() != ManifestEntry.Kind.DIRECTORY || !entry.path().isEmpty()) {
-                throw ManifestReader.damaged("it does not begin with the directory itself");
+                throw ManifestReader.damaged("its first entry is not the root directory");
             }
             begun = true;
             open.push("");
@@ -33,17 +33,17 @@ final class ManifestRules {
             checkNames(entry.target());
         } else if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK
                 && (entry.target().isEmpty() || entry.target().indexOf('\0') >= 0)) {
-            throw ManifestReader.damaged(entry.text() + " leads nowhere");
+            throw ManifestReader.damaged(entry.text() + " has an invalid link target");
         }
         if (compare(previous, entry.path()) >= 0) {
-            throw ManifestReader.damaged(entry.text() + " comes twice or out of order");
+            throw ManifestReader.damaged(entry.text() + " is duplicated or out of order");
         }
         String parent = entry.parent();
         while (!open.isEmpty() && !open.peek().equals(parent)) {
             open.pop();
         }
         if (open.isEmpty()) {
-            throw ManifestReader.damaged(entry.text() + " is in no directory");
+            throw ManifestReader.damaged(entry.text() + " has no parent directory");
         }
         if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
             open.push(entry.path());
@@ -60,10 +60,11 @@ final class ManifestRules {
             boolean isForeign =
                     File.separatorChar != '/' && (name.indexOf(File.separatorChar) >= 0 || name.indexOf(':') >= 0);
             if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0 || isForeign) {
-                throw ManifestReader.damaged("'" + RawNames.text(path) + "' is no path inside it");
+                throw ManifestReader.damaged("'" + RawNames.text(path) + "' is not a path inside the directory");
             }
             if (name.length() > NAME_BYTES_MAX) {
-                throw ManifestReader.damaged("a name has " + name.length() + " bytes, at most " + NAME_BYTES_MAX);
+                throw ManifestReader.damaged(
+                        "a name has " + name.length() + " bytes, the maximum is " + NAME_BYTES_MAX);
             }
             from = to + 1;
         }

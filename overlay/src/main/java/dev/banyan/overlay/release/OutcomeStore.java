@@ -35,12 +35,12 @@ record OutcomeStore(Path directory) {
                         delete(file);
                     }
                 } catch (IOException e) {
-                    LOG.warn("discarding the receipt {}: {}", file, e.toString());
+                    LOG.warn("discarding the unreadable transfer outcome {}: {}", file, e.toString());
                     delete(file);
                 }
             }
         } catch (IOException e) {
-            LOG.warn("cannot read the receipts in {}: {}", directory, e.toString());
+            LOG.warn("cannot read the transfer outcomes in {}: {}", directory, e.toString());
         }
         receipts.sort(Comparator.comparingLong(StoredOutcome::number));
         return receipts;
@@ -51,7 +51,10 @@ record OutcomeStore(Path directory) {
             Files.createDirectories(directory);
             JsonFile.write(fileOf(receipt.key()), receipt);
         } catch (IOException e) {
-            LOG.warn("{} may be applied again after a restart: {}", receipt.transfer(), e.toString());
+            LOG.warn(
+                    "cannot record the outcome of transfer {}, so it may be applied again after a restart: {}",
+                    receipt.transfer(),
+                    e.toString());
         }
     }
 
@@ -63,7 +66,7 @@ record OutcomeStore(Path directory) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("cannot delete the receipt {}: {}", file, e.toString());
+            LOG.warn("cannot delete the transfer outcome {}: {}", file, e.toString());
         }
     }
 

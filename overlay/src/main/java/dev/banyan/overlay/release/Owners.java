@@ -73,8 +73,8 @@ final class Owners {
     private static StoreException unknown(String what, String name, ManifestEntry entry, IOException cause) {
         return new StoreException(
                 Kind.IO,
-                "this member has no " + what + " '" + name + "', whose " + entry.text() + " is; create the " + what
-                        + " there, or send the directory without --owner",
+                what + " '" + name + "', the owner of " + entry.text() + ", does not exist on this node; create the "
+                        + what + ", or send the directory without --owner",
                 cause);
     }
 }

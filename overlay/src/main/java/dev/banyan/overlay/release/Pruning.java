@@ -56,7 +56,7 @@ record Pruning(InstantSource clock, Executor disk) {
                 surplus.get(surplus.size() - 1).lastUse().plus(History.GRACE).plus(SLACK);
         long minutes = Math.max(0, Duration.between(clock.instant(), due).toMinutes()) + 1;
         return Optional.of(
-                bytes + " are taken by " + surplus.size() + " previous version" + (surplus.size() == 1 ? "" : "s")
+                bytes + " are used by " + surplus.size() + " previous version" + (surplus.size() == 1 ? "" : "s")
                         + ", pruned within " + minutes + " min; send again then, or delete the oldest: "
                         + surplus.get(0).directory());
     }

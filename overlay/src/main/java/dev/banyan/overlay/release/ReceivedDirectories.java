@@ -93,8 +93,8 @@ public final class ReceivedDirectories implements DirectoryStore {
         if (release.format() != Release.FORMAT && !release.isSupply()) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "cannot receive the directory " + header.fileName() + ": a newer Banyan sends it in the format "
-                            + release.format() + "; upgrade Banyan at this node");
+                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format "
+                            + release.format() + "; upgrade Banyan on this node");
         }
         try {
             Activations activations = activations(target, header);
@@ -108,7 +108,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 throw activations.repeated();
             }
         } catch (IOException e) {
-            throw StoreException.of("look at", target, e);
+            throw StoreException.of("inspect", target, e);
         }
     }
 
@@ -128,8 +128,8 @@ public final class ReceivedDirectories implements DirectoryStore {
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME))
-                            + "...: its name has " + bytes + " bytes, at most " + most
-                            + " are possible; send it under a shorter name");
+                            + "...: its name has " + bytes + " bytes, the maximum is " + most
+                            + "; send it under a shorter name");
         }
     }
 
@@ -152,7 +152,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 pruning.schedule(versions);
             }));
         } catch (IOException e) {
-            LOG.info("{} cannot be compared with the {} that is sent: {}", target, header.fileName(), e.toString());
+            LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
         }
     }

@@ -171,7 +171,7 @@ public final class ReceivedFiles {
                 throw new StoreException(
                         Kind.NAME_REFUSED,
                         "superseded by a later send (" + outcome.supersededBy()
-                                + "); repeat the command if this file is wanted");
+                                + "); run the command again to deliver this file");
             }
             repeat = true;
             String now = fingerprint(key.target());

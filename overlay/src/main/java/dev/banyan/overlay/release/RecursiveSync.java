@@ -92,7 +92,7 @@ final class RecursiveSync {
                     .start();
             running.getOutputStream().close();
         } catch (IOException e) {
-            LOG.debug("there is no program 'sync' for {}", root, e);
+            LOG.debug("cannot run 'sync' for {}", root, e);
             failed = true;
         }
     }

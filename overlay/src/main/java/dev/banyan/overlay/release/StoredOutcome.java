@@ -22,7 +22,7 @@ record StoredOutcome(
 
     StoredOutcome {
         if (transfer == null || target == null || supersededBy == null || fingerprint == null) {
-            throw new IllegalArgumentException("a field of the receipt is missing");
+            throw new IllegalArgumentException("a field of the transfer outcome is missing");
         }
     }
 

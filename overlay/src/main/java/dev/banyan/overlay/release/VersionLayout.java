@@ -114,15 +114,15 @@ final class VersionLayout {
         if (Files.isSymbolicLink(home())) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "cannot receive the directory " + target + ": its versions belong into " + home()
-                            + ", which is a link; remove the link");
+                    "cannot receive the directory " + target + ": its version directory " + home()
+                            + " is a symbolic link; remove the link");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
             String what = isDirectory(target) ? "a directory" : Files.isSymbolicLink(target) ? "a link" : "a file";
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "cannot receive the directory " + target + ": " + what
-                            + " that did not come this way has this name; move it away");
+                            + " with this name exists and is not managed by Banyan; move or remove it");
         }
     }
 

@@ -133,7 +133,8 @@ final class Versions {
 
     private StoreException removed(int number) {
         return new StoreException(
-                Kind.IO, "version " + number + " of " + target + " was removed meanwhile; send the directory again");
+                Kind.IO,
+                "version " + number + " of " + target + " was removed during the transfer; send the directory again");
     }
 
     /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
@@ -195,7 +196,7 @@ final class Versions {
                 DirectorySync.sync(home, opener);
                 return new StoredVersion(number, place, about, Instant.now());
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
-                LOG.debug("another node that receives into the same directory has created {}", place);
+                LOG.debug("{} was created by another node that shares the receive directory", place);
             }
         }
     }
@@ -279,7 +280,7 @@ final class Versions {
                 RecursiveDelete.delete(path);
             } catch (IOException e) {
                 // The application may have created files as another user; that must not stop all pruning.
-                LOG.warn("cannot delete {}: {}; delete it by hand", path, e.toString());
+                LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
             }
         }
     }

@@ -67,13 +67,13 @@ class BulkCodecTest {
         assertThat(decode(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(5)))
                 .isEqualTo(new DecodedFrame.Chunk(CHUNKS - 1, 5));
         assertThat(decode(BulkCodec.PAGE, page(4, 45 * 32 + 44 * 8))).isEqualTo(new DecodedFrame.Page(4, 45 * 32));
-        assertMalformed(BulkCodec.CHUNK, number(0).writeZero(16_383), "chunk 0 with 16383 instead of 16384 bytes");
+        assertMalformed(BulkCodec.CHUNK, number(0).writeZero(16_383), "chunk 0 has 16383 instead of 16384 bytes");
         assertMalformed(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(6), "6 instead of 5");
-        assertMalformed(BulkCodec.CHUNK, number(CHUNKS), "chunk names number 300 of 300");
-        assertMalformed(BulkCodec.CHUNK, number(-1), "chunk names number 4294967295 of 300");
+        assertMalformed(BulkCodec.CHUNK, number(CHUNKS), "chunk index 300 is out of range; the count is 300");
+        assertMalformed(BulkCodec.CHUNK, number(-1), "chunk index 4294967295 is out of range; the count is 300");
         assertMalformed(BulkCodec.PAGE, page(4, 44 * 32), "page 4");
-        assertMalformed(BulkCodec.PAGE, number(4), "page 4 with -4 instead of 1792 bytes");
-        assertMalformed(BulkCodec.PAGE, number(5), "page names number 5 of 5");
+        assertMalformed(BulkCodec.PAGE, number(4), "page 4 has -4 instead of 1792 bytes");
+        assertMalformed(BulkCodec.PAGE, number(5), "page index 5 is out of range; the count is 5");
     }
 
     @Test
@@ -94,7 +94,7 @@ class BulkCodecTest {
             ByteBuf frame = page(1, 64 * 40);
             int at = BulkCodec.INDEX_BYTES + 250 * bit;
             frame.setByte(at, frame.getByte(at) ^ 1 << bit);
-            assertMalformed(BulkCodec.PAGE, frame, "page 1 is not as the source made it");
+            assertMalformed(BulkCodec.PAGE, frame, "page 1 has a checksum mismatch");
         }
     }
 
@@ -113,12 +113,12 @@ class BulkCodecTest {
     void absurdNumbersAreNamedInTheReason() {
         assertMalformed(BulkCodec.GRANT, Unpooled.buffer().writeLong(-1), "grant of 18446744073709551615 bytes");
         assertMalformed(BulkCodec.STOPPED, Unpooled.buffer().writeLong(Long.MAX_VALUE), "stopped of");
-        assertMalformed(BulkCodec.HAVE, number(7).writeInt(6), "have from chunk 7 to 6");
-        assertMalformed(BulkCodec.HAVE, number(7).writeInt(CHUNKS), "have names number 300");
+        assertMalformed(BulkCodec.HAVE, number(7).writeInt(6), "invalid have range: chunk 7 to 6");
+        assertMalformed(BulkCodec.HAVE, number(7).writeInt(CHUNKS), "have index 300 is out of range");
         assertMalformed(
                 BulkCodec.UPSTREAM,
                 Unpooled.buffer().writeByte(1).writeLong(2),
-                "upstream: the stripes 10 (binary), there are 1");
+                "upstream: stripe mask 10 exceeds the stripe count 1");
         assertMalformed(
                 BulkCodec.UPSTREAM,
                 Unpooled.buffer().writeByte(65).writeLong(2),
@@ -127,13 +127,13 @@ class BulkCodecTest {
         assertMalformed(BulkCodec.REQUEST, Unpooled.buffer().writeShort(65_535), "request of 65535 chunks");
         assertMalformed(
                 BulkCodec.REQUEST, Unpooled.buffer().writeShort(2).writeInt(4).writeInt(4), "chunk 4 after 4");
-        assertMalformed(BulkCodec.REQUEST, Unpooled.buffer().writeShort(4000).writeInt(4), "too short");
-        assertMalformed(BulkCodec.GRANT, number(0), "too short");
+        assertMalformed(BulkCodec.REQUEST, Unpooled.buffer().writeShort(4000).writeInt(4), "is truncated");
+        assertMalformed(BulkCodec.GRANT, number(0), "is truncated");
         // 300 chunks take 38 bytes, so the highest four bits of the last one must be clear.
         assertMalformed(
                 BulkCodec.HAVE_MAP, number(CHUNKS).writeZero(37).writeByte(0xFF).writeByte(0), "have-map");
-        assertMalformed(BulkCodec.HAVE_MAP, number(CHUNKS).writeZero(38), "too short");
-        assertMalformed(BulkCodec.HAVE_MAP, number(CHUNKS + 1), "have-map of 301 chunks, there are 300");
+        assertMalformed(BulkCodec.HAVE_MAP, number(CHUNKS).writeZero(38), "is truncated");
+        assertMalformed(BulkCodec.HAVE_MAP, number(CHUNKS + 1), "have-map of 301 chunks; the maximum is 300");
     }
 
     @Test

@@ -169,7 +169,7 @@ class StandingCopyTest extends TransferNodes {
         await().untilAsserted(() -> assertThat(member.states)
                 .last()
                 .asString()
-                .contains("was replaced or removed meanwhile", "send it again"));
+                .contains("was replaced or removed during the transfer", "send it again"));
     }
 
     /** A disk that says when the file is read, and waits before it does. */

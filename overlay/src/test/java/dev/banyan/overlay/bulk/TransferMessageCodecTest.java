@@ -146,7 +146,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
         String bad = text.replace("\u0041\u004d", "\u0040");
         assertThatThrownBy(() -> codec.decode(bad.getBytes(StandardCharsets.ISO_8859_1)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("content of a file without bytes");
+                .hasMessageContaining("inline content must not be empty");
     }
 
     @Test

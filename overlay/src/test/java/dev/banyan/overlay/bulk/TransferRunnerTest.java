@@ -350,7 +350,7 @@ class TransferRunnerTest extends TransferNodes {
                 bytes.release();
             }
         });
-        assertThat(end.cause()).contains("past its grant");
+        assertThat(end.cause()).contains("exceeded its credit");
         await().until(() -> leaf.snapshot().stats().protocolErrors() == 1);
 
         leaf.dial(source);

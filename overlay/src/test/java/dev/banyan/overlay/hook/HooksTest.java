@@ -200,7 +200,7 @@ class HooksTest {
         assertThat(end.get(SOON.toSeconds(), TimeUnit.SECONDS).output())
                 .singleElement()
                 .asString()
-                .contains("runs again at its next start");
+                .contains("run again when the node starts");
     }
 
     @Test
@@ -213,7 +213,7 @@ class HooksTest {
         assertThat(result(arrives("file", "x")).output())
                 .singleElement()
                 .asString()
-                .contains("cannot be started", "/no/such/program");
+                .contains("cannot start the hook", "/no/such/program");
     }
 
     private Hooks.Owed versionArrives(String version) throws IOException {

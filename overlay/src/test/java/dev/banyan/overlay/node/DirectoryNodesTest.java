@@ -278,7 +278,7 @@ class DirectoryNodesTest {
         Map<String, MemberResult> results = Nodes.results(party.at("a").send(app));
 
         assertThat(results.get("b").outcome()).isEqualTo(MemberResult.Outcome.FAILED);
-        assertThat(results.get("b").detail()).contains("a directory that did not come this way", "move it away");
+        assertThat(results.get("b").detail()).contains("a directory with this name exists", "move or remove it");
         assertThat(own).isEmptyDirectory();
         assertArrived(app, party, "c");
     }

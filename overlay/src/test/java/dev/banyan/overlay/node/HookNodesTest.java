@@ -174,7 +174,7 @@ class HookNodesTest {
         assertThat(result(transfer).hookFailures())
                 .singleElement()
                 .satisfies(member ->
-                        assertThat(member.hook().orElseThrow().output().get(0)).contains("while its hook ran"));
+                        assertThat(member.hook().orElseThrow().output().get(0)).contains("while its hook was running"));
         Files.createFile(go);
         nodes.start("d", s -> withHook(s, "d").with("banyan.bulk.receive-directory", target.toString()));
         await("it has run again").until(() -> runs("d", "a slow") == 2);

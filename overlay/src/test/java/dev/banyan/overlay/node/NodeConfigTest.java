@@ -288,11 +288,11 @@ class NodeConfigTest {
     /** As a file that runs and one that does not, each with why. */
     @ParameterizedTest
     @CsvSource({
-        "/no/such/program, there is no such file",
-        "no-such-program, no directory of PATH has it",
-        "/tmp, it is no file",
-        "PLAIN, chmod +x makes it a program",
-        "WINDOWS, save it with line ends of Unix"
+        "/no/such/program, no such file",
+        "no-such-program, not found on PATH",
+        "/tmp, it is not a regular file",
+        "PLAIN, run chmod +x on it",
+        "WINDOWS, save it with Unix line endings"
     })
     void aHookThatCannotBeStartedIsRefused(String program, String why) throws IOException {
         Path plain = Files.writeString(directory.resolve("PLAIN"), "#!/bin/sh\n");
@@ -317,7 +317,7 @@ class NodeConfigTest {
         assertThatCode(() -> check(known + ", banyan.state-directory = " + directory))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> check("banyan.receive.hook-from = [\"role=build\"]"))
-                .hasMessageContaining("one was 'role=build'");
+                .hasMessageContaining("contains 'role=build'");
     }
 
     @Test

@@ -95,7 +95,7 @@ class NodeResumeTest {
             for (String receiver : receivers) {
                 List<TransferStatus> transfers = party.at(receiver).transfers();
                 assertThat(transfers).hasSize(2);
-                assertThat(transfers.get(0).detail()).contains("a newer payload.bin is sent");
+                assertThat(transfers.get(0).detail()).contains("superseded by a newer payload.bin");
                 assertThat(transfers.get(1).resumedBytes())
                         .as("not sent again to " + receiver + ", however slow its disk is")
                         .isGreaterThan(FILE_BYTES / 20);

@@ -279,7 +279,7 @@ class OverlayNodeTest {
         Nodes.assertVerified(party.at("a").send(file), "b", "c");
         party.assertReceived(file, "b", "c");
         assertThat(Nodes.results(wrong).values())
-                .allSatisfy(result -> assertThat(result.detail()).endsWith("a newer corrected.bin is sent"));
+                .allSatisfy(result -> assertThat(result.detail()).endsWith("superseded by a newer corrected.bin"));
     }
 
     @Test

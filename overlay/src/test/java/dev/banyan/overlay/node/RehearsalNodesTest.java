@@ -101,7 +101,7 @@ class RehearsalNodesTest {
         Files.writeString(taken.resolve("file"), "x");
         Files.createDirectory(party.target("b").resolve("taken"));
         Map<String, MemberResult> results = Nodes.results(party.at("a").send(taken, REHEARSAL));
-        assertThat(results.get("b").detail()).contains("a directory that did not come this way");
+        assertThat(results.get("b").detail()).contains("a directory with this name exists");
         assertThat(results.get("c").lackingBytes()).isPresent();
     }
 

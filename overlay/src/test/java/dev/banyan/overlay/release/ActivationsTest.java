@@ -144,7 +144,7 @@ class ActivationsTest {
         ReleaseClock clock = new ReleaseClock();
         clock.observe(Long.MAX_VALUE, 1000);
 
-        assertThatThrownBy(() -> release("poison", Long.MAX_VALUE)).hasMessageContaining("is impossible");
+        assertThatThrownBy(() -> release("poison", Long.MAX_VALUE)).hasMessageContaining("is implausible");
         release("good", clock.next(1000));
 
         assertThat(history().applied().millis()).isEqualTo(1000);
@@ -242,11 +242,11 @@ class ActivationsTest {
     @ParameterizedTest
     @CsvSource({
         "delete,file is missing",
-        "append,file was changed",
-        "edit,file was changed",
+        "append,file was modified",
+        "edit,file was modified",
         "edit and restore the time,the contents differ from the version ID",
-        "relink,link was changed",
-        "chmod -x,program was changed",
+        "relink,link was modified",
+        "chmod -x,program was modified",
         "touch,",
         "add,"
     })

@@ -205,7 +205,7 @@ class HostileManifestTest {
 
         assertThatThrownBy(() -> store.write(0, Unpooled.wrappedBuffer(other)))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("another one under the same version");
+                .hasMessageContaining("a different manifest for the same version");
 
         store.write(0, Unpooled.wrappedBuffer(right));
         store.finish(header.traits(), CommitListener.UNHEARD);

@@ -96,7 +96,7 @@ class IncomingDirectoryTest {
 
         assertThatThrownBy(() -> Passage.of(original).complete(deep))
                 .satisfies(failure -> assertThat(UntrustedText.reason(failure.getMessage()))
-                        .startsWith("could not write")
+                        .startsWith("cannot write")
                         .endsWith("File name too long"));
     }
 }

@@ -93,7 +93,7 @@ class VersionsTest {
 
         assertThatThrownBy(() -> send(1, 0))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("a link that did not come");
+                .hasMessageContaining("a link with this name exists");
         assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of("elsewhere"));
     }
 
@@ -103,7 +103,7 @@ class VersionsTest {
 
         assertThatThrownBy(() -> Passage.receiver(FileOpener.SYSTEM)
                         .require(in.resolve("app"), Passage.header("app", 10, newer)))
-                .hasMessageContaining("upgrade Banyan at this node");
+                .hasMessageContaining("upgrade Banyan on this node");
     }
 
     @Test
@@ -178,7 +178,7 @@ class VersionsTest {
         Files.createSymbolicLink(in.resolve("app.versions"), elsewhere);
         Files.createSymbolicLink(in.resolve(".app.versions"), elsewhere);
 
-        assertThatThrownBy(() -> send(1, 0)).hasMessageContaining("is a link; remove the link");
+        assertThatThrownBy(() -> send(1, 0)).hasMessageContaining("is a symbolic link; remove the link");
         assertThat(elsewhere).isEmptyDirectory();
     }
 
@@ -234,7 +234,7 @@ class VersionsTest {
         send(3, 0);
 
         assertThat(receiver.diskFull(in.resolve("app"), 50, full))
-                .hasMessageContaining("50 bytes are needed; 18 are taken by 2 previous versions, pruned within 11 min")
+                .hasMessageContaining("50 bytes are needed; 18 are used by 2 previous versions, pruned within 11 min")
                 .hasMessageEndingWith(in.resolve("app.versions/1").toString());
     }
 
@@ -243,7 +243,7 @@ class VersionsTest {
         Passage passage = Passage.of(app, "a".repeat(246), 0);
 
         assertThatThrownBy(() -> passage.open(in, FileOpener.SYSTEM))
-                .hasMessageContaining("its name has 246 bytes, at most 245 are possible");
+                .hasMessageContaining("its name has 246 bytes, the maximum is 245");
         Passage.of(app, "a".repeat(245), 0).complete(in);
     }
 
@@ -353,7 +353,7 @@ class VersionsTest {
         }
         for (String time : List.of("01.123456Z", "01.130Z", "00Z", "02Z")) {
             Files.setLastModifiedTime(file, FileTime.from(Instant.parse("2024-01-01T00:00:" + time)));
-            assertThatThrownBy(() -> passage.chunk(0)).hasMessageContaining("it was written at");
+            assertThatThrownBy(() -> passage.chunk(0)).hasMessageContaining("it was modified at");
         }
     }
 }

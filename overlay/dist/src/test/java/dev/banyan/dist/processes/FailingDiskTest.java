@@ -105,7 +105,7 @@ class FailingDiskTest {
             assertThat(send.out())
                     .contains("1 of 2 verified")
                     .containsPattern(middle.name + " +FAILED +cannot receive into ")
-                    .contains(receiveDirectory() + ": it cannot be written");
+                    .contains(receiveDirectory() + ": it is not writable");
         }
         ProcessFleet.awaitFile(behind, file);
         inMiddle("mount", "-o", "remount,rw", receiveDirectory());

@@ -10,11 +10,11 @@ final class AccessReports {
 
     private final AccessEstimate estimate = new AccessEstimate();
     private final Neighbourhood neighbourhood;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final MemberTracker roster;
     private AccessRate told = AccessRate.UNKNOWN;
 
-    AccessReports(Neighbourhood neighbourhood, TransferRegistry transfers, MemberTracker roster) {
+    AccessReports(Neighbourhood neighbourhood, KnownTransfers transfers, MemberTracker roster) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.roster = roster;

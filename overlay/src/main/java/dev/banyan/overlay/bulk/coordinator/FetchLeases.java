@@ -78,7 +78,7 @@ final class FetchLeases {
     private record Fetch(NodeId member, long grant, boolean whole, long heardNanos) {}
 
     private final Neighbourhood neighbourhood;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final Lifecycle lifecycle;
     private final Planning planning;
     private final MemberTracker roster;
@@ -96,7 +96,7 @@ final class FetchLeases {
     FetchLeases(
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
-            TransferRegistry transfers,
+            KnownTransfers transfers,
             Lifecycle lifecycle,
             Planning planning,
             MemberTracker roster,

@@ -10,13 +10,13 @@ import java.util.function.Consumer;
  * to say of members goes on at once meanwhile.
  */
 final class GracefulLeave {
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final long timeoutNanos;
     private final Consumer<CoordinatorEffect> effects;
     private boolean begun;
     private long untilNanos = TreeProtocol.NEVER;
 
-    GracefulLeave(TransferRegistry transfers, CoordinatorSettings settings, Consumer<CoordinatorEffect> effects) {
+    GracefulLeave(KnownTransfers transfers, CoordinatorSettings settings, Consumer<CoordinatorEffect> effects) {
         this.transfers = transfers;
         this.timeoutNanos = settings.leaveTimeout().toNanos();
         this.effects = effects;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 public record InlineContent(byte[] bytes) {
     public InlineContent {
         if (bytes.length == 0) {
-            throw new IllegalArgumentException("content of a file without bytes");
+            throw new IllegalArgumentException("inline content must not be empty");
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Lifecycle {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final MemberTracker roster;
     private final AccessReports access;
     private final Consumer<CoordinatorEffect> effects;
@@ -21,7 +21,7 @@ final class Lifecycle {
     Lifecycle(
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
-            TransferRegistry transfers,
+            KnownTransfers transfers,
             MemberTracker roster,
             AccessReports access,
             Consumer<CoordinatorEffect> effects) {
@@ -37,15 +37,17 @@ final class Lifecycle {
     /** The application has a file for the group. */
     void send(TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content, long nowNanos) {
         if (!header.source().equals(neighbourhood.self)) {
-            refuse(header.id(), "only its source " + header.source() + " can send it, this is " + neighbourhood.self);
+            refuse(
+                    header.id(),
+                    "only its source " + header.source() + " can send it, but this node is " + neighbourhood.self);
             return;
         }
         if (transfers.get(header.id()) != null || transfers.lastWord(header.id()) != null) {
-            refuse(header.id(), "it was begun before");
+            refuse(header.id(), "it was already started");
             return;
         }
         if (header.origin().isPresent() && transfers.newerThan(header) != null) {
-            refuse(header.id(), "another member fetches it by now");
+            refuse(header.id(), "another member is already downloading it");
             return;
         }
         Optional<TransferRecord> later = transfers.all().stream()
@@ -81,7 +83,7 @@ final class Lifecycle {
      */
     void makeRoom() {
         makeRoom(false, settings.transfersMax(), "half of banyan.bulk.max-transfers");
-        makeRoom(true, TransferRegistry.FETCHED_MAX, "half of what a node knows of fetched content");
+        makeRoom(true, KnownTransfers.FETCHED_MAX, "half of the limit for downloads");
     }
 
     private void makeRoom(boolean fetched, int most, String bound) {
@@ -97,7 +99,10 @@ final class Lifecycle {
                 continue;
             }
             if (front > 0 && transfers.count(fetched) > offersMax && share.isOnlyOnOffer()) {
-                withdraw(share, "on offer no longer: more than " + offersMax + " transfers are known, " + bound);
+                withdraw(
+                        share,
+                        "no longer offered to late members: more than " + offersMax + " transfers are active (" + bound
+                                + ")");
             }
             front--;
         }
@@ -118,7 +123,10 @@ final class Lifecycle {
                     && header.takers().overlap(newer.takers())
                     && !header.stamp().isAfter(newer.stamp());
             if (competes && share.isOnlyOnOffer()) {
-                withdraw(share, newer.source().name() + " sends a newer " + newer.fileName());
+                withdraw(
+                        share,
+                        "superseded by a newer " + newer.fileName() + " from "
+                                + newer.source().name());
             } else if (share.isSource && newer.obsoletes(header)) {
                 withdraw(share, supersededBy(newer));
             }
@@ -192,10 +200,10 @@ final class Lifecycle {
     /** This node has no room for fetched content any more: others take it from each other. */
     void release(TransferRecord share) {
         if (share.isSource) {
-            withdraw(share, "its source needs the room");
+            withdraw(share, "evicted from the cache of its source");
         } else if (share.takesPart) {
             share.release();
-            effects.accept(new CoordinatorEffect.End(share.header.id(), "this node needs the room", false));
+            effects.accept(new CoordinatorEffect.End(share.header.id(), "evicted from the cache of this node", false));
             left(share, List.of(neighbourhood.self));
         }
     }
@@ -226,8 +234,8 @@ final class Lifecycle {
         for (TransferRecord share : List.copyOf(transfers.all())) {
             if (header.supersedes(share.header)) {
                 String reason = header.origin().isPresent()
-                        ? "another member brings it"
-                        : "a newer " + header.fileName() + " is sent";
+                        ? "another member took over the download"
+                        : "superseded by a newer " + header.fileName();
                 transfers.end(new TransferMessage.Ended(share.header.id(), reason, false));
                 // Copies are named after the size too.
                 boolean isTaken =

@@ -105,9 +105,10 @@ final class MemberResults {
 
     /** The member has the file, and is not there any more to tell how its hook ends. */
     private static ResultEntry withoutItsHook(ResultEntry own, MemberState departure) {
-        String why =
-                (departure instanceof MemberState.Left ? "the member left the group" : "the member died or was cut off")
-                        + " while its hook ran";
+        String why = (departure instanceof MemberState.Left
+                        ? "the member left the group"
+                        : "the member failed or became unreachable")
+                + " while its hook was running";
         return new ResultEntry(
                 own.node(), own.version(), new MemberState.Verified(Optional.of(HookRun.failed(why, List.of()))));
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberTracker {
     private final RosterMember here;
     private final CoordinatorSettings settings;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
     private final JoiningMembers arrivals;
     private final IncrementalWork work = new IncrementalWork();
@@ -34,7 +34,7 @@ final class MemberTracker {
     /** When a member last found another way to this root. */
     private long repairedNanos = Long.MIN_VALUE;
 
-    MemberTracker(Member self, CoordinatorSettings settings, TransferRegistry transfers) {
+    MemberTracker(Member self, CoordinatorSettings settings, KnownTransfers transfers) {
         this.here = new RosterMember(self, Optional.empty());
         this.settings = settings;
         this.transfers = transfers;

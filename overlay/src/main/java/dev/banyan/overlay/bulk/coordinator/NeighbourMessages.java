@@ -9,7 +9,7 @@ import java.util.Optional;
 /** What tree neighbours say of transfers, and what of it is believed. */
 final class NeighbourMessages {
     private final Neighbourhood neighbourhood;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final Lifecycle lifecycle;
     private final Planning planning;
     private final AccessReports access;
@@ -17,7 +17,7 @@ final class NeighbourMessages {
 
     NeighbourMessages(
             Neighbourhood neighbourhood,
-            TransferRegistry transfers,
+            KnownTransfers transfers,
             Lifecycle lifecycle,
             Planning planning,
             AccessReports access,
@@ -98,14 +98,14 @@ final class NeighbourMessages {
             }
             TransferRecord share = transfers.get(header.id());
             if (share != null) {
-                return share.header.agreesWith(header) ? Optional.empty() : Optional.of(" with another header");
+                return share.header.agreesWith(header) ? Optional.empty() : Optional.of(" with a conflicting header");
             }
             Optional<String> noRoom = transfers.noRoom(header);
             if (noRoom.isPresent()) {
                 return Optional.of(": " + noRoom.get());
             }
             return header.source().equals(neighbourhood.self)
-                    ? Optional.of(" as a transfer of this node, which does not know it")
+                    ? Optional.of(" with this node as its source, but this node did not send it")
                     : Optional.empty();
         }
 
@@ -123,7 +123,7 @@ final class NeighbourMessages {
             }
             if (share.isSource) {
                 lifecycle.refuse(
-                        share.header.id(), from + " tells a limit of a transfer of this node, which has not said it");
+                        share.header.id(), from + " sent a rate limit that this node, the source, did not set");
             } else {
                 lifecycle.limit(share, limit, from);
             }
@@ -149,7 +149,7 @@ final class NeighbourMessages {
             TransferRecord share = transfers.get(message.id());
             if (share != null) {
                 planning.received(share, from, message)
-                        .ifPresent(reason -> lifecycle.refuse(message.id(), from + " tells " + reason));
+                        .ifPresent(reason -> lifecycle.refuse(message.id(), from + " sent an invalid plan: " + reason));
             }
         }
 

@@ -145,26 +145,26 @@ final class Planning {
     private Optional<String> wrong(TransferRecord share, TransferMessage.Plan message) {
         int count = message.seatCount();
         if (count < 1 || count > settings.membersMax()) {
-            return Optional.of("a plan of " + count + " members, allowed are 1.." + settings.membersMax()
+            return Optional.of("it has " + count + " members; the valid range is 1.." + settings.membersMax()
                     + " (banyan.bulk.max-members)");
         }
         if (message.epoch() < 1) {
-            return Optional.of("a plan of epoch " + message.epoch());
+            return Optional.of("it has epoch " + message.epoch());
         }
         if (message.first() < 0 || message.seats().isEmpty() || message.seats().size() > count - message.first()) {
-            return Optional.of("a plan of " + count + " members with "
-                    + message.seats().size() + " of them from " + message.first() + " on");
+            return Optional.of("it has " + count + " members, but a part lists "
+                    + message.seats().size() + " starting at index " + message.first());
         }
         int stripes = message.seats().get(0).parents().size();
         if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
-            return Optional.of("a plan of " + stripes + " stripes, allowed are 1.." + StripeSet.COUNT_MAX);
+            return Optional.of("it has " + stripes + " stripes; the valid range is 1.." + StripeSet.COUNT_MAX);
         }
         for (StripePlan.Seat seat : message.seats()) {
             boolean fits = seat.parents().size() == stripes
                     && seat.parents().stream().allMatch(parent -> parent >= StripePlan.NO_PARENT && parent < count);
             if (!fits) {
-                return Optional.of("a plan that gives " + seat.node() + " the parents " + seat.parents() + " in "
-                        + stripes + " stripes over " + count + " members");
+                return Optional.of("it assigns " + seat.node() + " the parents " + seat.parents() + " in " + stripes
+                        + " stripes over " + count + " members");
             }
         }
         return Optional.empty();

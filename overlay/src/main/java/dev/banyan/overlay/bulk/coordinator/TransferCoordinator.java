@@ -46,7 +46,7 @@ public final class TransferCoordinator {
     private final CoordinatorSettings settings;
     private final Effects<CoordinatorEffect> effects = new Effects<>();
     private final Neighbourhood neighbourhood;
-    private final TransferRegistry transfers;
+    private final KnownTransfers transfers;
     private final MemberTracker roster;
     private final AccessReports access;
     private final Planning planning;
@@ -60,7 +60,7 @@ public final class TransferCoordinator {
     public TransferCoordinator(Member self, CoordinatorSettings settings) {
         this.settings = settings;
         this.neighbourhood = new Neighbourhood(self.id(), effects::add);
-        this.transfers = new TransferRegistry(neighbourhood, settings);
+        this.transfers = new KnownTransfers(neighbourhood, settings);
         this.roster = new MemberTracker(self, settings, transfers);
         this.access = new AccessReports(neighbourhood, transfers, roster);
         this.planning = new Planning(neighbourhood, settings, roster, effects::add);
@@ -309,7 +309,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> limit(long nowNanos, TransferId id, long bitsPerSecond) {
         TransferRecord share = transfers.get(id);
         if (share == null || !share.isSource) {
-            lifecycle.refuse(id, "only its source can limit it, and only while it runs");
+            lifecycle.refuse(id, "only the source of a running transfer can limit it");
         } else if (bitsPerSecond != share.limit.bitsPerSecond()) {
             lifecycle.limit(share, share.limit.next(bitsPerSecond), null);
         }
@@ -320,7 +320,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> end(long nowNanos, TransferId id, String reason) {
         TransferRecord share = transfers.get(id);
         if (share == null || !share.isSource) {
-            lifecycle.refuse(id, "only its source can end it, and only while it runs");
+            lifecycle.refuse(id, "only the source of a running transfer can cancel it");
         } else {
             lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
         }
@@ -388,7 +388,8 @@ public final class TransferCoordinator {
         if (share.results.takeRefusal()) {
             effects.add(new CoordinatorEffect.Refused(
                     share.header.id(),
-                    "results of more than " + settings.membersMax() + " members (banyan.bulk.max-members)"));
+                    "cannot track the results of more than " + settings.membersMax()
+                            + " members (banyan.bulk.max-members)"));
         }
     }
 

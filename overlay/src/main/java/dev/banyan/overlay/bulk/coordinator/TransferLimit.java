@@ -13,7 +13,8 @@ public record TransferLimit(long version, long bitsPerSecond) {
     /** Limits come from the wire: a negative number throws {@link IllegalArgumentException}. */
     public TransferLimit {
         if (version < 0 || bitsPerSecond < 0) {
-            throw new IllegalArgumentException("limit " + version + " of " + bitsPerSecond + " bits per second");
+            throw new IllegalArgumentException(
+                    "invalid rate limit: version " + version + ", " + bitsPerSecond + " bits per second");
         }
     }
 

@@ -408,7 +408,7 @@ final class TransferRecord {
                         .sourceFailure()
                         .map(failure -> "the source failed: " + failure)
                         .orElse("finished")
-                : "the source is not in the group any more";
+                : "the source is no longer in the group";
         return Optional.of(new TransferMessage.Ended(header.id(), reason, !isSource, endCause));
     }
 }

@@ -38,8 +38,8 @@ public final class DirectorySync {
             }
             if (CANNOT.add(directory)) {
                 LOG.warn(
-                        "{} cannot be synced ({}): files that arrive there are whole, but a power cut soon afterwards may"
-                                + " lose their names",
+                        "cannot fsync the directory {} ({}); received files are complete, but may be lost if power fails"
+                                + " shortly after a transfer",
                         directory,
                         e.toString());
             }

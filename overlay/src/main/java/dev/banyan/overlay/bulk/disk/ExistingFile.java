@@ -50,7 +50,7 @@ public final class ExistingFile {
             int chunkCount = (int) ((bytes + header.chunkBytes() - 1) / header.chunkBytes());
             return Optional.of(new ExistingFile(SourceFile.open(target, opener), chunkCount));
         } catch (IOException e) {
-            LOG.info("{} cannot be compared with the {} that is sent: {}", target, header.fileName(), e.toString());
+            LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
         }
     }
@@ -83,7 +83,9 @@ public final class ExistingFile {
     /** Reads some of the file, whether it was found right or not; as {@link ChunkFile#read}. */
     public void look(long position, int length, ByteBuf into) throws StoreException {
         if (position + length > file.sizeBytes()) {
-            throw new StoreException(StoreException.Kind.SOURCE_CHANGED, "the former " + file.path() + " is shorter");
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "the existing file " + file.path() + " is shorter than the incoming one");
         }
         file.read(position, length, into);
     }

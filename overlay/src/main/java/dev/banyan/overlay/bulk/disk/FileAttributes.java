@@ -85,7 +85,7 @@ public final class FileAttributes {
                 Files.setLastModifiedTime(file, FileTime.from(traits.modifiedNanos(), TimeUnit.NANOSECONDS));
             }
         } catch (IOException e) {
-            LOG.warn("{} has not got the mode and the modification time of the original: {}", target, e.toString());
+            LOG.warn("cannot set the mode and modification time of {}: {}", target, e.toString());
         }
     }
 

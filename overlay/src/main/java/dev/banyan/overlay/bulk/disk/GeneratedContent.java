@@ -56,8 +56,8 @@ final class GeneratedContent {
                     throw new StoreException(
                             Kind.IO,
                             "cannot send " + path
-                                    + ": the system makes its content while it is read, and that has more than "
-                                    + BYTES_MAX + " bytes; send it as a stream: banyan send - --name NAME < " + path);
+                                    + ": its content is generated on read and exceeds "
+                                    + BYTES_MAX + " bytes; pipe it instead: banyan send - --name NAME < " + path);
                 }
             }
             return copy;

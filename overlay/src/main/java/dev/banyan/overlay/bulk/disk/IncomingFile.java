@@ -118,7 +118,7 @@ public final class IncomingFile implements ChunkFile {
         Path temporary = SafeName.temporary(directory, name, transfer, SafeName.PART);
         checkSpace(directory, name, roomBytes);
         LockedFile part = LockedFile.open(temporary, opener)
-                .orElseThrow(() -> inUse("another node receives this transfer into " + temporary));
+                .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
         try {
             part.channel().truncate(0);
             return new IncomingFile(
@@ -250,7 +250,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     private static StoreException inUse(String how) {
-        return new StoreException(Kind.IN_USE, how + "; give each node a receive directory of its own");
+        return new StoreException(Kind.IN_USE, how + "; give each node its own receive directory");
     }
 
     private static Path checkedTarget(Path directory, String name) throws StoreException {
@@ -259,12 +259,13 @@ public final class IncomingFile implements ChunkFile {
         SafeName.requireOwnName(target);
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new StoreException(
-                    Kind.NAME_REFUSED, "cannot receive " + target + ": a directory has this name; move it away");
+                    Kind.NAME_REFUSED,
+                    "cannot receive " + target + ": a directory with this name exists; move or remove it");
         }
         try {
             requireNoDirectory(target);
         } catch (IOException e) {
-            throw StoreException.of("look at", target, e);
+            throw StoreException.of("inspect", target, e);
         }
         return target;
     }
@@ -274,8 +275,8 @@ public final class IncomingFile implements ChunkFile {
             throw new StoreException(
                     Kind.NAME_REFUSED,
                     "cannot receive the file " + target
-                            + ": a directory was received under this name; remove the link"
-                            + " that has it, or send the file under another name");
+                            + ": a directory was received under this name; remove its symbolic link,"
+                            + " or send the file under another name");
         }
     }
 
@@ -520,7 +521,7 @@ public final class IncomingFile implements ChunkFile {
         } else if (!Files.isDirectory(directory)) {
             reason = "it is not a directory; choose another";
         } else if (!Files.isWritable(directory)) {
-            reason = "it cannot be written; change its permissions or choose another";
+            reason = "it is not writable; change its permissions or choose another";
         }
         if (reason != null) {
             throw new StoreException(
@@ -534,8 +535,8 @@ public final class IncomingFile implements ChunkFile {
         if (free.isPresent() && free.getAsLong() < sizeBytes) {
             throw new StoreException(
                     Kind.DISK_FULL,
-                    "disk full: " + name + " needs " + sizeBytes + " bytes, " + directory.toAbsolutePath() + " has "
-                            + free.getAsLong() + "; free some space or choose another receive directory");
+                    "disk full: " + name + " needs " + sizeBytes + " bytes, but " + directory.toAbsolutePath() + " has "
+                            + free.getAsLong() + " available; free some space or choose another receive directory");
         }
     }
 }

@@ -72,7 +72,7 @@ public final class PartialCopyCleaner {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isOurs)) {
             files.forEach(file -> stems.add(stem(file)));
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("cannot look for unfinished files in {}: {}", real, e.toString());
+            LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
         }
         for (String stem : stems) {
             remove(real.resolve(stem + SafeName.PART), real.resolve(stem + SafeName.STATE));
@@ -96,7 +96,7 @@ public final class PartialCopyCleaner {
             }
         } catch (IOException | DirectoryIteratorException e) {
             LOG.warn(
-                    "what was left of other versions of {} in {} stays: {}",
+                    "cannot remove partial copies of other versions of {} in {}: {}",
                     header.fileName(),
                     directory,
                     e.toString());
@@ -129,7 +129,7 @@ public final class PartialCopyCleaner {
                 removeLogged(state, newest);
             }
         } catch (IOException e) {
-            LOG.warn("cannot remove the unfinished file {}: {}; remove it by hand", part, e.toString());
+            LOG.warn("cannot remove the partial copy {}: {}; remove it manually", part, e.toString());
         }
     }
 
@@ -165,7 +165,7 @@ public final class PartialCopyCleaner {
 
     private static void removeLogged(Path file, Instant lastWrite) throws IOException {
         if (Files.deleteIfExists(file)) {
-            LOG.info("removed {}, left by a transfer that nobody went on with since {}", file, lastWrite);
+            LOG.info("removed the abandoned partial copy {}, last written at {}", file, lastWrite);
         }
     }
 

@@ -28,8 +28,8 @@ public final class Positional {
     public static void read(FileChannel channel, long position, int length, ByteBuf into) throws IOException {
         int done = readUpToEnd(channel, position, length, into);
         if (done < length) {
-            throw new EOFException(
-                    "the file ends at " + (position + done) + ", needed " + (length - done) + " bytes more");
+            throw new EOFException("unexpected end of file at offset " + (position + done) + "; " + (length - done)
+                    + " bytes are missing");
         }
     }
 

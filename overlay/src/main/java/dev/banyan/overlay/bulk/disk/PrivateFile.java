@@ -67,7 +67,10 @@ public final class PrivateFile {
                 posix.setPermissions(OWNER_ONLY);
             }
         } catch (IOException e) {
-            LOG.warn("others may be able to read {} while it is received: {}", path, e.toString());
+            LOG.warn(
+                    "cannot restrict the permissions of {}, so other users may be able to read it during the transfer: {}",
+                    path,
+                    e.toString());
         }
     }
 

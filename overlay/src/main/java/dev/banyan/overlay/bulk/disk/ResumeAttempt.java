@@ -35,7 +35,7 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
             }
             if (partBytes > 0) {
                 LOG.info(
-                        "{} begins anew, not with the unfinished {} that is there: {}",
+                        "transfer {} discards the partial copy of {} and starts from the beginning: {}",
                         header.id(),
                         header.fileName(),
                         unusable.orElse(""));
@@ -43,7 +43,11 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
             state.reset();
             return new ResumeAttempt(state, Optional.empty());
         } catch (IOException e) {
-            LOG.warn("{} begins anew and will after a restart: could not use {}: {}", header.id(), path, e.toString());
+            LOG.warn(
+                    "transfer {} starts from the beginning and will not be resumable: cannot use {}: {}",
+                    header.id(),
+                    path,
+                    e.toString());
             if (state != null) {
                 state.close();
             }

@@ -82,24 +82,25 @@ final class ResumeFile {
     Optional<String> unusable() throws IOException {
         long size = channel.size();
         if (size < ResumeLayout.IDENTITY_BYTES) {
-            return Optional.of(size == 0 ? "it has no state file" : "its state file has " + size + " bytes");
+            return Optional.of(
+                    size == 0 ? "it has no state file" : "its state file is truncated to " + size + " bytes");
         }
         byte[] found = read(0, ResumeLayout.IDENTITY_BYTES);
         if (!Arrays.equals(found, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            return Optional.of("its state file is none of Banyan's");
+            return Optional.of("its state file has an unknown format");
         }
         int version = ByteBuffer.wrap(found).getInt(MAGIC.length);
         if (version != layout.version()) {
-            return Optional.of("its state file has version " + version + ", this Banyan writes " + layout.version());
+            return Optional.of("its state file has version " + version + ", expected " + layout.version());
         }
         if (!Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, keyDigest, 0, keyDigest.length)) {
-            return Optional.of("its state file is that of another file");
+            return Optional.of("its state file belongs to another file");
         }
         return writtenFor(found)
                         .filter(written -> new ResumeLayout(written).fits(size))
                         .isPresent()
                 ? Optional.empty()
-                : Optional.of("its state file is damaged");
+                : Optional.of("its state file is corrupt");
     }
 
     /** The header with the chunk size that the identity says; empty if there can be none such. */
@@ -221,7 +222,7 @@ final class ResumeFile {
             faulty = true; // The transfer has ended; a claim less is a chunk fetched twice.
         } catch (IOException e) {
             faulty = true;
-            LOG.warn("{} will not go on after a restart: could not write {}: {}", header.id(), path, e.toString());
+            LOG.warn("transfer {} will not be resumable: cannot write {}: {}", header.id(), path, e.toString());
         }
     }
 
@@ -235,7 +236,7 @@ final class ResumeFile {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.warn("could not close {}: {}", path, e.toString());
+            LOG.warn("cannot close {}: {}", path, e.toString());
         }
     }
 
@@ -245,7 +246,7 @@ final class ResumeFile {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.warn("could not remove {}: {}; it is of no use any more", path, e.toString());
+            LOG.warn("cannot remove the obsolete state file {}: {}", path, e.toString());
         }
     }
 
@@ -280,7 +281,7 @@ final class ResumeFile {
             out.writeLong(header.traits().modifiedNanos());
             out.writeInt(header.chunkBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            throw new UncheckedIOException("cannot write to a byte array", e);
         }
         return Digests.ofAll(List.of(bytes.toByteArray()));
     }
@@ -289,7 +290,7 @@ final class ResumeFile {
         ByteBuffer into = ByteBuffer.allocate(length);
         while (into.hasRemaining()) {
             if (channel.read(into, position + into.position()) < 0) {
-                throw new IOException(path + " ends at " + (position + into.position()));
+                throw new IOException("unexpected end of " + path + " at offset " + (position + into.position()));
             }
         }
         return into.array();

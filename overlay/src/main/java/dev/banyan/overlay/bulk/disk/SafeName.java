@@ -56,7 +56,8 @@ final class SafeName {
         }
         int bytes = utf8Bytes(name);
         if (bytes > NAME_BYTES_MAX) {
-            throw refused(name.substring(0, 40) + "...", "it has " + bytes + " bytes, at most " + NAME_BYTES_MAX);
+            throw refused(
+                    name.substring(0, 40) + "...", "it has " + bytes + " bytes, the maximum is " + NAME_BYTES_MAX);
         }
         return inside(directory, name);
     }
@@ -71,7 +72,7 @@ final class SafeName {
         String tail = "." + transfer + suffix;
         int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE);
         if (room < 1) {
-            throw refused(transfer, "the transfer's id is too long for a file name");
+            throw refused(transfer, "the transfer ID is too long for a file name");
         }
         String head = name;
         while (utf8Bytes(head) > room) {
@@ -95,7 +96,7 @@ final class SafeName {
         } catch (AccessDeniedException e) {
             return; // Files may be put here and not be listed: it is taken for the one of this very name.
         } catch (IOException | DirectoryIteratorException e) {
-            throw StoreException.of("look for files in", directory, new IOException(e));
+            throw StoreException.of("list", directory, new IOException(e));
         }
         requireOwnName(target, there);
     }
@@ -109,7 +110,7 @@ final class SafeName {
             if (isOne(file, target)) {
                 throw refused(
                         String.valueOf(target.getFileName()),
-                        "the file system there takes it for " + file + ", which would be replaced");
+                        "the recipient's file system treats it as " + file + ", which would be replaced");
             }
         }
     }
@@ -127,7 +128,7 @@ final class SafeName {
         try {
             Path resolved = base.resolve(name).normalize();
             if (!base.equals(resolved.getParent())) {
-                throw refused(name, "it leads out of the receive directory");
+                throw refused(name, "it resolves outside the receive directory");
             }
             return resolved;
         } catch (InvalidPathException e) {
@@ -149,6 +150,6 @@ final class SafeName {
     private static StoreException refused(String name, String reason) {
         return new StoreException(
                 StoreException.Kind.NAME_REFUSED,
-                "refused the file name '" + name + "': " + reason + "; the sender must choose another name");
+                "rejected the file name '" + name + "': " + reason + "; send the file under another name");
     }
 }

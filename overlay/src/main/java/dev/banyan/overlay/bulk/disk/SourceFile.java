@@ -79,10 +79,10 @@ public final class SourceFile implements SourceContent {
             throw new StoreException(
                     Kind.IO,
                     cannotSend(path) + "user " + System.getProperty("user.name")
-                            + ", who runs this node, may not read it; permit it, or send the content as a stream",
+                            + ", who runs this node, has no read permission; grant it, or pipe the content to 'banyan send -'",
                     e);
         } catch (IOException e) {
-            throw StoreException.of("open for sending", path, e);
+            throw StoreException.of("open", path, e);
         }
     }
 
@@ -91,12 +91,12 @@ public final class SourceFile implements SourceContent {
             try {
                 return "it is a link to " + Files.readSymbolicLink(path) + ", which does not exist";
             } catch (IOException e) {
-                throw StoreException.of("open for sending", path, e);
+                throw StoreException.of("open", path, e);
             }
         }
         return path.toString().indexOf(UNREADABLE) < 0
                 ? "it does not exist"
-                : "its name is not valid UTF-8, so nobody could be told it; rename the file, or send its content under another"
+                : "its name is not valid UTF-8; rename the file, or pipe its content under another"
                         + " name: banyan send - --name NAME < FILE";
     }
 
@@ -184,17 +184,17 @@ public final class SourceFile implements SourceContent {
         try {
             long now = channel.size();
             if (now != sizeBytes) {
-                throw changed("it had " + sizeBytes + " bytes, now " + now);
+                throw changed("its size changed from " + sizeBytes + " to " + now + " bytes");
             }
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (Objects.equals(fileKey, attributes.fileKey()) && !modified.equals(attributes.lastModifiedTime())) {
-                throw changed("it was written at " + attributes.lastModifiedTime() + ", after the transfer began");
+                throw changed("it was modified at " + attributes.lastModifiedTime() + ", after the transfer started");
             }
         } catch (NoSuchFileException e) {
             // It has another name by now, or none.
             return;
         } catch (IOException e) {
-            throw StoreException.of("look at", path, e);
+            throw StoreException.of("inspect", path, e);
         }
     }
 
@@ -215,7 +215,7 @@ public final class SourceFile implements SourceContent {
         if (!hasItsName()) {
             throw new StoreException(
                     Kind.SOURCE_CHANGED,
-                    path + " was what is sent, and was replaced or removed meanwhile; send it again");
+                    path + " was up to date, but was replaced or removed during the transfer; send it again");
         }
         FileAttributes.give(path, others, path);
         try {
@@ -235,7 +235,7 @@ public final class SourceFile implements SourceContent {
                             Files.readAttributes(path, BasicFileAttributes.class)
                                     .fileKey());
         } catch (IOException e) {
-            throw StoreException.of("look at", path, e);
+            throw StoreException.of("inspect", path, e);
         }
     }
 
@@ -243,6 +243,6 @@ public final class SourceFile implements SourceContent {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
                 "the file " + path.toAbsolutePath() + " changed while it was being sent: " + how
-                        + "; send it again when nobody writes to it");
+                        + "; send it again when it is no longer being modified");
     }
 }

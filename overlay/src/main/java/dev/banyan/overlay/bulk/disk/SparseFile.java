@@ -128,8 +128,8 @@ public final class SparseFile implements CopyContent {
             Positional.write(channel, sizeBytes - 1, ZERO_BLOCK.slice(0, 1));
         }
         if (channel.size() != sizeBytes) {
-            throw new IOException(
-                    "it has " + channel.size() + " bytes instead of " + sizeBytes + "; did another program change it?");
+            throw new IOException("it has " + channel.size() + " bytes instead of " + sizeBytes
+                    + "; another program may have modified it");
         }
     }
 
@@ -137,8 +137,8 @@ public final class SparseFile implements CopyContent {
         long size = channel.size();
         long written = writtenBytes.get();
         if (size < written) {
-            throw new EOFException(
-                    "it has " + size + " bytes, and " + written + " were written; did another program change it?");
+            throw new EOFException("it has " + size + " bytes, but " + written
+                    + " were written; another program may have modified it");
         }
     }
 }

@@ -54,13 +54,13 @@ public final class StoreException extends IOException {
         if (FullDiskText.isIn(text)) {
             return new StoreException(
                     Kind.DISK_FULL,
-                    "disk full: could not " + action + " " + path + " (" + text
+                    "disk full: cannot " + action + " " + path + " (" + text
                             + "); free some space or choose another receive directory",
                     fault);
         }
         return new StoreException(
                 Kind.IO,
-                "could not " + action + " " + path + ": " + fault.getClass().getSimpleName() + ": " + text,
+                "cannot " + action + " " + path + ": " + fault.getClass().getSimpleName() + ": " + text,
                 fault);
     }
 }

@@ -89,7 +89,7 @@ public final class VerifiedFile implements ChunkFile {
             into.writerIndex(begin);
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,
-                    "the cached copy is damaged at offset " + (long) index * chunkBytes + "; check the disk");
+                    "the cached copy is corrupt at offset " + (long) index * chunkBytes + "; check the disk");
         }
     }
 

@@ -36,12 +36,12 @@ public final class StripePlan {
         this.places = new LinkedHashMap<>(2 * seats.size());
         int stripes = seats.isEmpty() ? 0 : seats.get(0).parents().size();
         if (stripes == 0) {
-            throw new IllegalArgumentException("a plan without members or stripes");
+            throw new IllegalArgumentException("a plan must have members and stripes");
         }
         for (int place = 0; place < seats.size(); place++) {
             Seat seat = seats.get(place);
             if (seat.parents().size() != stripes) {
-                throw new IllegalArgumentException("a plan whose seats differ in the number of stripes");
+                throw new IllegalArgumentException("all members of a plan must have the same number of stripes");
             }
             places.putIfAbsent(seat.node(), place);
             for (int parent : seat.parents()) {

@@ -343,7 +343,7 @@ public final class StripePlanner {
     private int indexOf(NodeId node) {
         Integer index = indices.get(node);
         if (index == null) {
-            throw new IllegalStateException("no member of the plan of " + header.id() + ": " + node);
+            throw new IllegalStateException(node + " is not in the plan of " + header.id());
         }
         return index;
     }

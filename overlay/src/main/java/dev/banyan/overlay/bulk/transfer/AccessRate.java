@@ -21,7 +21,7 @@ public record AccessRate(long down, long up, boolean upFull, Optional<NodeId> on
     /** Rates come from the wire: a negative one throws {@link IllegalArgumentException}. */
     public AccessRate {
         if (down < 0 || up < 0) {
-            throw new IllegalArgumentException("rates of " + down + " bits per second down and " + up + " up");
+            throw new IllegalArgumentException("invalid rates of " + down + " bits per second down and " + up + " up");
         }
     }
 

@@ -74,7 +74,7 @@ final class BulkFrameHandler {
         @Override
         public Optional<String> have(BulkFrame.Have frame) {
             if (frame.first() < 0 || frame.first() > frame.last() || isBehindTheFile(frame.last())) {
-                return Optional.of("it claims the chunks " + frame.first() + ".." + frame.last() + " of "
+                return Optional.of("it announced the chunks " + frame.first() + ".." + frame.last() + " of "
                         + state.header.chunkCount());
             }
             int end = Math.min(frame.last() + 1, state.header.chunkCount());
@@ -98,11 +98,11 @@ final class BulkFrameHandler {
         @Override
         public Optional<String> stopped(BulkFrame.Stopped frame) {
             if (link.stopsDue == 0) {
-                return Optional.of("it says Stopped, which it was not asked for");
+                return Optional.of("it sent an unsolicited Stopped frame");
             }
             if (frame.sentBytes() < link.receivedBytes || frame.sentBytes() > link.grantedBytes) {
-                return Optional.of("it says it stopped at " + frame.sentBytes() + " bytes, received were "
-                        + link.receivedBytes + ", granted " + link.grantedBytes);
+                return Optional.of("it reported stopping at " + frame.sentBytes() + " bytes, but " + link.receivedBytes
+                        + " were received and its credit is " + link.grantedBytes);
             }
             link.stopsDue--;
             link.grantedBytes = frame.sentBytes();
@@ -113,11 +113,12 @@ final class BulkFrameHandler {
         @Override
         public Optional<String> grant(BulkFrame.Grant frame) {
             if (frame.bytes() < link.downstream.grantBytes()) {
-                return Optional.of("its grant goes back from " + link.downstream.grantBytes() + " to " + frame.bytes());
+                return Optional.of(
+                        "it reduced the credit from " + link.downstream.grantBytes() + " to " + frame.bytes());
             }
             if (frame.bytes() - link.downstream.sentBytes() > TransferSettings.WINDOW_BYTES_MAX) {
-                return Optional.of(
-                        "its grant of " + frame.bytes() + " bytes is absurd, sent are " + link.downstream.sentBytes());
+                return Optional.of("it granted an implausible credit of " + frame.bytes() + " bytes after "
+                        + link.downstream.sentBytes() + " were sent");
             }
             link.downstream.grant(frame.bytes());
             return Optional.empty();
@@ -127,14 +128,14 @@ final class BulkFrameHandler {
         public Optional<String> request(BulkFrame.Request frame) {
             List<Integer> indexes = frame.indexes();
             if (indexes.isEmpty() || indexes.size() > TransferSettings.REQUEST_WINDOW_MAX) {
-                return Optional.of("it asks for " + indexes.size() + " chunks at once, allowed are 1.."
+                return Optional.of("it requested " + indexes.size() + " chunks at once; the valid range is 1.."
                         + TransferSettings.REQUEST_WINDOW_MAX);
             }
             int last = -1;
             for (int index : indexes) {
                 if (index <= last || isBehindTheFile(index)) {
                     return Optional.of(
-                            "it asks for chunk " + index + " of " + state.header.chunkCount() + " after " + last);
+                            "it requested chunk " + index + " of " + state.header.chunkCount() + " after " + last);
                 }
                 last = index;
             }
@@ -154,7 +155,7 @@ final class BulkFrameHandler {
         @Override
         public Optional<String> pagesWanted(BulkFrame.PagesWanted frame) {
             if (frame.end() < 1 || frame.end() > state.header.pageCount()) {
-                return Optional.of("it wants " + frame.end() + " pages of " + state.header.pageCount());
+                return Optional.of("it requested " + frame.end() + " pages of " + state.header.pageCount());
             }
             link.pagesWanted = frame.end();
             return Optional.empty();
@@ -169,7 +170,7 @@ final class BulkFrameHandler {
         @Override
         public Optional<String> end(BulkFrame.End frame) {
             return state.isSource && !state.end.isKnown()
-                    ? Optional.of("it says where the stream ends, which its source does not know yet")
+                    ? Optional.of("it announced the end of the stream before the source reached it")
                     : state.end.heard(frame);
         }
     }

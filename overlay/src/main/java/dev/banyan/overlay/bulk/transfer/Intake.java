@@ -101,7 +101,7 @@ final class Intake {
                     + state.header.chunkLength(index));
         }
         if (bytes > link.creditBytes()) {
-            return Optional.of("it sent past its grant of " + link.grantedBytes + " bytes");
+            return Optional.of("it exceeded its credit of " + link.grantedBytes + " bytes");
         }
         if (!state.pages.get(state.header.pageOf(index))) {
             return Optional.of("it sent chunk " + index + " before its digest page");
@@ -122,8 +122,8 @@ final class Intake {
         int times = wrong.merge(index, 1, Integer::sum);
         if (times >= WRONG_LIMITS * state.settings.badChunkLimit()) {
             wrong.remove(index);
-            return Optional.of("chunk " + index + " came " + times + " times with a wrong digest"
-                    + (link == null ? "" : ", at last from " + link.peer) + ": send the file again");
+            return Optional.of("chunk " + index + " failed verification " + times + " times"
+                    + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
         }
         if (link != null) {
             blame(link, index);

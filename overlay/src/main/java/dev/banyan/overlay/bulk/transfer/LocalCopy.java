@@ -62,11 +62,11 @@ final class LocalCopy {
         TransferHeader header = state.header;
         boolean fits = storedChunks.size() == header.chunkCount() && pages.size() == header.pageCount();
         if (!fits && !header.isStream()) {
-            throw new IllegalArgumentException("resume of " + header.id() + " with maps of another size");
+            throw new IllegalArgumentException("resume of " + header.id() + " with bitmaps of the wrong size");
         }
         BitSet stored = storedChunks.toBitSet();
         if (stored.stream().anyMatch(index -> !pages.get(header.pageOf(index)))) {
-            throw new IllegalArgumentException("resume of " + header.id() + " with chunks whose pages are not held");
+            throw new IllegalArgumentException("resume of " + header.id() + " with chunks whose pages are missing");
         }
         state.chunks.addStored(stored);
         state.pages.or(pages.toBitSet());
@@ -128,7 +128,7 @@ final class LocalCopy {
             return;
         }
         if (!state.chunks.isUnstored(index)) {
-            throw new IllegalStateException("chunk " + index + " was not to be stored");
+            throw new IllegalStateException("chunk " + index + " was stored unexpectedly");
         }
         state.chunks.stored(index);
     }
@@ -139,7 +139,7 @@ final class LocalCopy {
             return;
         }
         if (!pageMaker.made(page)) {
-            throw new IllegalStateException("page " + page + " of " + state.header.id() + " was not to be made");
+            throw new IllegalStateException("page " + page + " of " + state.header.id() + " was not requested");
         }
         state.pages.set(page);
         int first = state.header.firstChunk(page);

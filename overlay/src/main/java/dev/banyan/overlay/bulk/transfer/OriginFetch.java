@@ -15,7 +15,7 @@ public record OriginFetch(String key, long grant, boolean preloaded) {
     public OriginFetch {
         requireKey(key);
         if (grant < 1) {
-            throw new IllegalArgumentException("a grant has a number from 1 on, was " + grant);
+            throw new IllegalArgumentException("the lease epoch must be positive, was " + grant);
         }
     }
 
@@ -32,8 +32,7 @@ public record OriginFetch(String key, long grant, boolean preloaded) {
     public static String requireKey(String key) {
         int bytes = key.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > KEY_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "the key of content must have 1.." + KEY_BYTES_MAX + " bytes, had " + bytes);
+            throw new IllegalArgumentException("a cache key must have 1.." + KEY_BYTES_MAX + " bytes, had " + bytes);
         }
         return key;
     }

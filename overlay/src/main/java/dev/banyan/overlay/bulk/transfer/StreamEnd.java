@@ -28,18 +28,17 @@ final class StreamEnd {
     Optional<String> heard(BulkFrame.End word) {
         TransferHeader header = state.header;
         if (!header.isStream()) {
-            return Optional.of("it says where the stream ends, and this is none");
+            return Optional.of("it sent an end-of-stream frame for a transfer of known length");
         }
         if (end != null) {
-            return word.equals(end) ? Optional.empty() : Optional.of("it says " + word + ", others said " + end);
+            return word.equals(end) ? Optional.empty() : Optional.of("it sent " + word + ", which contradicts " + end);
         }
         if (word.fileBytes() > header.fileBytes()) {
-            return Optional.of(
-                    "it says that a stream of at most " + header.fileBytes() + " bytes ends at " + word.fileBytes());
+            return Optional.of("it ended a stream of at most " + header.fileBytes() + " bytes at " + word.fileBytes());
         }
         TransferHeader exact = header.endingAt(word.fileBytes());
         if (contradictsWhatIsHere(exact)) {
-            return Optional.of("it says that the stream ends at " + word.fileBytes() + " bytes, and more is here");
+            return Optional.of("it ended the stream at " + word.fileBytes() + " bytes, but more has been received");
         }
         end = word;
         state.endsAt(exact);

@@ -20,7 +20,7 @@ public record StripeSet(int count, long stripes) {
         }
         if (count < COUNT_MAX && stripes >>> count != 0) {
             throw new IllegalArgumentException(
-                    "the stripes " + Long.toBinaryString(stripes) + " (binary), there are " + count);
+                    "stripe mask " + Long.toBinaryString(stripes) + " exceeds the stripe count " + count);
         }
     }
 

@@ -172,13 +172,13 @@ public final class TransferCore {
         state.nowNanos = nowNanos;
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
-                    link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer is over at this node"));
+                    link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
         } else if (state.links.size() >= state.settings.linkLimit()) {
             state.emit(new TransferEffect.CloseLink(
                     link,
                     TransferEffect.CloseCause.TOO_MANY_LINKS,
-                    "this node has " + state.links.size()
-                            + " bulk links of the transfer already (banyan.bulk.link-limit)"));
+                    "this node has reached its limit of " + state.links.size()
+                            + " links for the transfer (banyan.bulk.link-limit)"));
         } else {
             open(new BulkPeer(link, peer, role));
         }

@@ -23,11 +23,11 @@ public record TransferId(String source, long incarnation, long number) implement
                 || source.chars().anyMatch(Character::isISOControl)
                 || source.getBytes(StandardCharsets.UTF_8).length > SOURCE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "the source of a transfer id must be a node name of 1.." + SOURCE_BYTES_MAX
+                    "the source of a transfer ID must be a node name of 1.." + SOURCE_BYTES_MAX
                             + " bytes without '/' and control characters, was " + UntrustedText.quoted(source));
         }
         if (incarnation < 0 || number < 0) {
-            throw new IllegalArgumentException("incarnation and number of a transfer id must not be negative, were "
+            throw new IllegalArgumentException("incarnation and number of a transfer ID must not be negative, were "
                     + incarnation + " and " + number);
         }
     }
@@ -59,7 +59,7 @@ public record TransferId(String source, long incarnation, long number) implement
 
     private static IllegalArgumentException notAnId(String text) {
         return new IllegalArgumentException(
-                "not a transfer id of the form source/incarnation/number: " + UntrustedText.quoted(text));
+                "not a transfer ID of the form source/incarnation/number: " + UntrustedText.quoted(text));
     }
 
     @Override

@@ -339,7 +339,7 @@ final class TransferState {
     /** Closes a link whose peer broke the rules. */
     void protocolError(BulkPeer link, String reason) {
         counters.protocolErrors++;
-        close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error of " + link.peer + ": " + reason);
+        close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error from " + link.peer + ": " + reason);
     }
 
     /** Forgets a link; what was asked for on it must be asked for elsewhere. */

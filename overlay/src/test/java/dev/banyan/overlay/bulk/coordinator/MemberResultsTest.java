@@ -126,7 +126,7 @@ class MemberResultsTest extends OneDirectory {
         assertThat(own().complete()).isTrue();
         assertThat(own().verified()).containsExactly(X);
         assertThat(own().hooks().get(X.name()).output())
-                .containsExactly("the member died or was cut off while its hook ran");
+                .containsExactly("the member failed or became unreachable while its hook was running");
     }
 
     @Test

@@ -415,17 +415,17 @@ class PlanningTest extends OneDirectory {
     @Test
     void refusesPlansThatCannotBe() {
         announced();
-        refuses(plan(1, 0, 0, seat(SELF, 0, 0)), "a plan of 0 members");
-        refuses(plan(1, 0, 2_000_000, seat(SELF, 0, 0)), "a plan of 2000000 members");
-        refuses(plan(0, 0, 2, seat(SELF, 0, 0)), "a plan of epoch 0");
+        refuses(plan(1, 0, 0, seat(SELF, 0, 0)), "it has 0 members");
+        refuses(plan(1, 0, 2_000_000, seat(SELF, 0, 0)), "it has 2000000 members");
+        refuses(plan(0, 0, 2, seat(SELF, 0, 0)), "it has epoch 0");
         refuses(plan(1, 0, 2, seat(SELF, 0, 0), seat(FAR, 0)), "far#1 the parents [0] in 2 stripes");
-        refuses(plan(1, 0, 2, seat(SELF)), "a plan of 0 stripes, allowed are 1..64");
-        refuses(plan(1, 0, 2, seat(SELF, new int[65])), "a plan of 65 stripes, allowed are 1..64");
+        refuses(plan(1, 0, 2, seat(SELF)), "it has 0 stripes; the valid range is 1..64");
+        refuses(plan(1, 0, 2, seat(SELF, new int[65])), "it has 65 stripes; the valid range is 1..64");
         refuses(plan(1, 0, 2, seat(SELF, 0, 2)), "the parents [0, 2]");
         refuses(plan(1, 0, 2, seat(SELF, 0, -2)), "the parents [0, -2]");
-        refuses(plan(1, 1, 2, seat(SELF, 0, 0), seat(FAR, 0, 0)), "a plan of 2 members with 2 of them from 1 on");
-        refuses(plan(1, -1, 2, seat(SELF, 0, 0)), "from -1 on");
-        refuses(plan(1, 0, 2), "with 0 of them");
+        refuses(plan(1, 1, 2, seat(SELF, 0, 0), seat(FAR, 0, 0)), "2 members, but a part lists 2 starting at index 1");
+        refuses(plan(1, -1, 2, seat(SELF, 0, 0)), "starting at index -1");
+        refuses(plan(1, 0, 2), "a part lists 0");
         assertThat(refused).isEqualTo(11);
     }
 

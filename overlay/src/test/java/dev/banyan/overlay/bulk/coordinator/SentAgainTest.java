@@ -42,7 +42,7 @@ class SentAgainTest extends OneDirectory {
         neighbours().send(OWN);
         send(anew);
         assertThat(effects(CoordinatorEffect.End.class))
-                .containsExactly(new CoordinatorEffect.End(OWN.id(), "a newer data.bin is sent", false));
+                .containsExactly(new CoordinatorEffect.End(OWN.id(), "superseded by a newer data.bin", false));
         assertThat(running.values()).containsExactly(anew);
         assertThat(sentTo(CHILD)).containsExactly(announce(anew, true, true));
     }
@@ -56,7 +56,7 @@ class SentAgainTest extends OneDirectory {
             assertThat(last.subList(0, 2))
                     .as("an unfinished copy stays: first it is left, then taken up")
                     .containsExactly(
-                            new CoordinatorEffect.End(before.id(), "a newer data.bin is sent", true),
+                            new CoordinatorEffect.End(before.id(), "superseded by a newer data.bin", true),
                             new CoordinatorEffect.Start(anew, Optional.of(PARENT), Optional.empty()));
             assertThat(running.values()).containsExactly(anew);
             assertThat(sentTo(CHILD)).containsExactly(announce(anew, false));
@@ -77,7 +77,7 @@ class SentAgainTest extends OneDirectory {
                 1);
         neighbours().from(PARENT, announce(FOREIGN, false)).from(PARENT, announce(larger, false));
         assertThat(effects(CoordinatorEffect.End.class))
-                .containsExactly(new CoordinatorEffect.End(FOREIGN.id(), "a newer data.bin is sent", false));
+                .containsExactly(new CoordinatorEffect.End(FOREIGN.id(), "superseded by a newer data.bin", false));
     }
 
     @Test
@@ -99,7 +99,7 @@ class SentAgainTest extends OneDirectory {
         from(CHILD, announce(FOREIGN, false));
         assertThat(effects(CoordinatorEffect.Start.class)).isEmpty();
         assertThat(sentTo(CHILD))
-                .containsExactly(new TransferMessage.Ended(FOREIGN.id(), "a newer data.bin is sent", false));
+                .containsExactly(new TransferMessage.Ended(FOREIGN.id(), "superseded by a newer data.bin", false));
     }
 
     @Test
@@ -118,7 +118,7 @@ class SentAgainTest extends OneDirectory {
         from(CHILD, results(OWN.id(), false, new ResultEntry(X, 1, new MemberState.Verified())));
         from(PARENT, announce(FOREIGN, false));
         assertThat(effects(CoordinatorEffect.End.class))
-                .containsExactly(new CoordinatorEffect.End(OWN.id(), "far sends a newer data.bin", false));
+                .containsExactly(new CoordinatorEffect.End(OWN.id(), "superseded by a newer data.bin from far", false));
         assertThat(running.values()).containsExactly(FOREIGN);
     }
 }

@@ -245,7 +245,7 @@ class IncomingFileTest {
         // Two names of one file, of which the directory knows one.
         Path target = Files.createLink(directory.resolve("makefile"), there);
         assertFails(Kind.NAME_REFUSED, () -> SafeName.requireOwnName(target, List.of(other, there)))
-                .hasMessageContaining("takes it for " + there);
+                .hasMessageContaining("treats it as " + there);
         SafeName.requireOwnName(target, List.of(other, there, target));
         SafeName.requireOwnName(target, List.of(other));
     }
@@ -358,7 +358,7 @@ class IncomingFileTest {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-xr-xr-x"));
         try {
             Assumptions.assumeFalse(Files.isWritable(directory), "this user may write everywhere (root)");
-            assertFails(Kind.DIRECTORY_UNUSABLE, () -> open("a", 1)).hasMessageContaining("cannot be written");
+            assertFails(Kind.DIRECTORY_UNUSABLE, () -> open("a", 1)).hasMessageContaining("is not writable");
         } finally {
             Files.setPosixFilePermissions(directory, before);
         }
@@ -400,7 +400,7 @@ class IncomingFileTest {
     void theSameTransferIsNotReceivedTwiceIntoOneDirectory() throws IOException {
         IncomingFile first = open("a", 3);
         write(first, 0, "one");
-        assertFails(Kind.IN_USE, () -> open("a", 3)).hasMessageContaining("directory of its own");
+        assertFails(Kind.IN_USE, () -> open("a", 3)).hasMessageContaining("its own receive directory");
         first.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
         first.close();
         assertThat(directory.resolve("a")).hasContent("one");

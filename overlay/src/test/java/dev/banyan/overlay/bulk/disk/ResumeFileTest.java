@@ -345,7 +345,7 @@ class ResumeFileTest {
         assertThatThrownBy(() -> open(directory, HEADER))
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.kind()).isEqualTo(Kind.IN_USE))
-                .hasMessageContaining("directory of its own");
+                .hasMessageContaining("its own receive directory");
         for (IncomingFile copy : copies) {
             copy.discard();
         }

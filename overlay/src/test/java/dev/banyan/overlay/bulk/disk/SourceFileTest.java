@@ -83,20 +83,20 @@ class SourceFileTest {
     @Test
     void aFileThatShrankIsAClearFailure() throws IOException {
         Files.write(path, Arrays.copyOf(CONTENT, 100), StandardOpenOption.TRUNCATE_EXISTING);
-        assertChanged(() -> chunk(0), "it had " + CONTENT.length + " bytes, now 100");
-        assertChanged(() -> digests(0, 256 * CHUNK_BYTES), "now 100");
+        assertChanged(() -> chunk(0), "from " + CONTENT.length + " to 100 bytes");
+        assertChanged(() -> digests(0, 256 * CHUNK_BYTES), "to 100 bytes");
     }
 
     @Test
     void aFileThatGrewIsAClearFailure() throws IOException {
         Files.write(path, new byte[1], StandardOpenOption.APPEND);
-        assertChanged(() -> chunk(0), "now " + (CONTENT.length + 1));
+        assertChanged(() -> chunk(0), "to " + (CONTENT.length + 1));
     }
 
     @Test
     void aFileWrittenInPlaceIsAClearFailure() throws IOException {
         Files.write(path, CONTENT, StandardOpenOption.WRITE);
-        assertChanged(() -> digests(256 * CHUNK_BYTES, CHUNK_BYTES), "after the transfer began");
+        assertChanged(() -> digests(256 * CHUNK_BYTES, CHUNK_BYTES), "after the transfer started");
     }
 
     @Test
@@ -150,7 +150,7 @@ class SourceFileTest {
         };
         assertThatThrownBy(() -> SourceFile.open(path, denied))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("may not read it");
+                .hasMessageContaining("has no read permission");
     }
 
     private byte[] chunk(int index) throws IOException {

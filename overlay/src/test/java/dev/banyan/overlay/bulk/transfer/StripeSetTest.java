@@ -21,7 +21,7 @@ class StripeSetTest {
     void refusesWhatDoesNotFit() {
         assertThatThrownBy(() -> new StripeSet(0, 0)).hasMessage("stripes must be 1..64, was 0");
         assertThatThrownBy(() -> new StripeSet(65, 0)).hasMessage("stripes must be 1..64, was 65");
-        assertThatThrownBy(() -> new StripeSet(2, 0b100)).hasMessage("the stripes 100 (binary), there are 2");
+        assertThatThrownBy(() -> new StripeSet(2, 0b100)).hasMessage("stripe mask 100 exceeds the stripe count 2");
         assertThat(new StripeSet(64, -1L).size()).isEqualTo(64);
     }
 }

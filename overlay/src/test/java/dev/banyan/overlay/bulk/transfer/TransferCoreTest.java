@@ -165,7 +165,8 @@ class TransferCoreTest {
         assertThat(node.core.memberState())
                 .isInstanceOfSatisfying(
                         MemberState.Failed.class,
-                        failed -> assertThat(failed.reason()).contains("chunk 7 came 30 times", "send the file again"));
+                        failed -> assertThat(failed.reason())
+                                .contains("chunk 7 failed verification 30 times", "send the file again"));
     }
 
     @Test
@@ -194,7 +195,7 @@ class TransferCoreTest {
             small.verified(accepted++);
         }
         assertThat(accepted).isEqualTo(48);
-        assertThat(small.closed().get(0).reason()).contains("past its grant");
+        assertThat(small.closed().get(0).reason()).contains("exceeded its credit");
         assertThat(small.inside.unstoredBytes()).isLessThanOrEqualTo(1 << 20);
         assertThat(small.core.stats().protocolErrors()).isEqualTo(1);
     }
@@ -431,7 +432,7 @@ class TransferCoreTest {
         CoreProbe source = streaming().frame(DOWN, end);
         assertThat(source.closed())
                 .singleElement()
-                .matches(close -> close.reason().contains("where the stream ends"));
+                .matches(close -> close.reason().contains("before the source reached it"));
         source.in((core, now) -> core.streamEnded(now, BulkFrame.End.of(7, "1".repeat(64))));
         assertThat(source.core.header().fileBytes()).isEqualTo(7);
     }
@@ -483,7 +484,7 @@ class TransferCoreTest {
     @Test
     void refusesAGrantThatGoesBack() {
         node.openParent(NONE).frame(UP, new BulkFrame.Grant(100)).frame(UP, new BulkFrame.Grant(99));
-        assertThat(node.closed().get(0).reason()).contains("back from 100 to 99");
+        assertThat(node.closed().get(0).reason()).contains("credit from 100 to 99");
     }
 
     static List<TransferCore.Call> absurdPayload() {

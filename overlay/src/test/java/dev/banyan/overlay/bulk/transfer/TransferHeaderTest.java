@@ -142,7 +142,7 @@ class TransferHeaderTest {
     void refusesTextsThatAreNoId(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TransferId.parse(text))
-                .withMessageContaining("transfer id");
+                .withMessageContaining("transfer ID");
     }
 
     @Test

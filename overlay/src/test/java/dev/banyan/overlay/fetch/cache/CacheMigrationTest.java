@@ -55,7 +55,7 @@ class CacheMigrationTest {
         assertThat(read(PLAIN)).asString().isEqualTo("content");
 
         Files.writeString(file, "cantent");
-        assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining("corrupt");
         assertThat(directory).isEmptyDirectory();
     }
 

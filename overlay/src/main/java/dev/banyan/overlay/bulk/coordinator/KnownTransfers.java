@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The transfers that one node takes part in, and the last that are over: late word of such a one does not begin it again. */
-final class TransferRegistry {
+final class KnownTransfers {
     /** Most transfers of fetched content that a node knows of. It takes part in those alone that its clients want. */
     static final int FETCHED_MAX = 256;
 
@@ -25,7 +25,7 @@ final class TransferRegistry {
     /** A transfer that is over. */
     private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome) {}
 
-    TransferRegistry(Neighbourhood neighbourhood, CoordinatorSettings settings) {
+    KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
     }
@@ -83,8 +83,9 @@ final class TransferRegistry {
         }
         return Optional.of(
                 fetched
-                        ? "this node knows " + known + " transfers of fetched content already"
-                        : "this node takes part in " + known + " transfers already (banyan.bulk.max-transfers)");
+                        ? "this node has reached its limit of " + known + " concurrent downloads"
+                        : "this node has reached its limit of " + known
+                                + " concurrent transfers (banyan.bulk.max-transfers)");
     }
 
     TransferRecord add(TransferHeader header, TransferLimit limit) {
