@@ -204,6 +204,7 @@ class PackageDirectionTest {
                         "overlay.node",
                         "overlay.fetch..",
                         "overlay.recipients",
+                        "overlay.release.core",
                         "overlay.security",
                         "tree.config"),
                 // An application like any other, but for the table of cities and how figures and trees look.

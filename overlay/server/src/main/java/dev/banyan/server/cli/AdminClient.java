@@ -20,6 +20,7 @@ import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.admin.json.WhyReport;
 import dev.banyan.tree.config.BitRate;
+import dev.banyan.tree.config.Durations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -380,7 +381,7 @@ final class AdminClient {
         }
         AnswersReport report = post(QuestionPath.of(topic), question, AnswersReport.class);
         if (report.error() != null) {
-            throw new CommandFailedException("the question has failed: " + report.error());
+            throw new CommandFailedException("the query failed: " + report.error());
         }
         return report;
     }
@@ -449,8 +450,8 @@ final class AdminClient {
             return true;
         } catch (IOException e) {
             throw new CommandFailedException(
-                    what + " at " + address() + " broke off: " + e.getMessage()
-                            + "; the node may have ended, or nobody has read for too long",
+                    what + " from " + address() + " was interrupted: " + e.getMessage()
+                            + "; the node may have stopped, or the output was not read for too long",
                     e);
         }
     }
@@ -487,8 +488,8 @@ final class AdminClient {
         } catch (WebSocketHandshakeException e) {
             if (e.getResponse().statusCode() == METHOD_NOT_ALLOWED) {
                 throw new CommandFailedException(
-                        "the node at " + address() + " is of an older release, which cannot do this;"
-                                + " restart it with the release of this command",
+                        "the node at " + address()
+                                + " runs an older release that does not support this; restart it with the same release as this command",
                         e);
             }
             Object body = e.getResponse().body();
@@ -539,11 +540,12 @@ final class AdminClient {
     CommandFailedException refused(int status, String body) {
         try {
             if (status == UNAUTHORIZED) {
-                return new CommandFailedException("the node at " + address() + " does not take the token in "
-                        + address.tokenFile() + ": it is of another node or of an earlier life of this one; check that "
-                        + address.config() + " is the configuration of the node that runs there");
+                return new CommandFailedException("the node at " + address() + " rejected the token in "
+                        + address.tokenFile()
+                        + ", which belongs to another node or to an earlier run of this one; check that "
+                        + address.config() + " is the configuration of the node at that address");
             }
-            return new CommandFailedException("the node at " + address() + " answers: "
+            return new CommandFailedException("the node at " + address() + " returned an error: "
                     + Json.read(body, Refusal.class).error());
         } catch (IOException e) {
             return notANode(status, e);
@@ -552,16 +554,16 @@ final class AdminClient {
 
     private CommandFailedException notANode(int status, IOException e) {
         return new CommandFailedException(
-                address() + " answers (HTTP " + status + "), but not as a node does; check banyan.admin.port in "
-                        + address.config(),
+                address() + " is not a Banyan admin API (unexpected response, HTTP " + status
+                        + "); check banyan.admin.port in " + address.config(),
                 e);
     }
 
     private CommandFailedException noAnswer(IOException e) {
         String why = e.getMessage() == null ? "" : " (" + e.getMessage() + ")";
         return new CommandFailedException(
-                "nothing answers at " + address() + why + ", the admin address of the node of " + address.config()
-                        + "; if it does not run, " + address.howToStart(),
+                "no response from " + address() + why + ", the admin address in " + address.config()
+                        + "; if the node is not running, " + address.howToStart(),
                 e);
     }
 
@@ -572,7 +574,7 @@ final class AdminClient {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new HttpTimeoutException("no answer within " + ANSWER_TIME.toSeconds() + " s");
+            throw new HttpTimeoutException("timed out after " + Durations.text(ANSWER_TIME));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("interrupted", e);
@@ -584,7 +586,7 @@ final class AdminClient {
             return new URI("http://" + address() + path + (query == null ? "" : "?" + query));
         } catch (URISyntaxException e) {
             throw new CommandFailedException(
-                    "'" + address() + "' is no address; check banyan.admin.host in " + address.config(), e);
+                    "'" + address() + "' is not a valid address; check banyan.admin.host in " + address.config(), e);
         }
     }
 

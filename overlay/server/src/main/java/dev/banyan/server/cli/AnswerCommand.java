@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.admin.json.QuestionLine;
+import dev.banyan.tree.config.Durations;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,12 +67,12 @@ public final class AnswerCommand implements Runnable {
         requireProgram();
         AdminClient client = node.client();
         InputStream questions = client.stream(QuestionPath.of(topic), null);
-        console.note("banyan: answers questions of " + topic);
-        client.readLines(questions, "the questions", line -> {
+        console.note("banyan: responding to queries on " + topic);
+        client.readLines(questions, "the query stream", line -> {
             answer(client, Json.read(line, QuestionLine.class));
             return true;
         });
-        console.note("banyan: the node has ended");
+        console.note("banyan: the node has stopped");
     }
 
     /** @throws CommandFailedException if there is no such program */
@@ -82,7 +83,7 @@ public final class AnswerCommand implements Runnable {
                 : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
         if (!isThere) {
-            throw new CommandFailedException("there is no program " + name + " that can be run");
+            throw new CommandFailedException("cannot run " + name + ": not found or not executable");
         }
     }
 
@@ -90,11 +91,11 @@ public final class AnswerCommand implements Runnable {
         try {
             client.answer(question.id(), output(question.question()));
         } catch (CommandFailedException failure) {
-            console.note("banyan: no answer: " + failure.getMessage());
+            console.note("banyan: cannot respond: " + failure.getMessage());
             try {
                 client.failAnswer(question.id(), String.valueOf(failure.getMessage()));
             } catch (CommandFailedException e) {
-                console.note("banyan: the member that asked was not told: " + e.getMessage());
+                console.note("banyan: cannot report the failure to the querying member: " + e.getMessage());
             }
         }
     }
@@ -117,20 +118,20 @@ public final class AnswerCommand implements Runnable {
             background(() -> write(program, question));
             byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (answer.length > ANSWER_BYTES_MAX) {
-                throw new CommandFailedException("the answer is too long: " + name + " printed more than "
+                throw new CommandFailedException("the response is too long: " + name + " printed more than "
                         + ANSWER_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
             }
             if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();
             }
             if (program.exitValue() != 0) {
-                throw new CommandFailedException(name + " ended with exit code " + program.exitValue());
+                throw new CommandFailedException(name + " exited with code " + program.exitValue());
             }
             String text = new String(answer, StandardCharsets.UTF_8);
             return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
         } catch (TimeoutException e) {
             throw new CommandFailedException(
-                    name + " took longer than " + within.toMillis() + " ms (answer --within)", e);
+                    name + " took longer than " + Durations.text(within) + " (answer --within)", e);
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot read the output of " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {

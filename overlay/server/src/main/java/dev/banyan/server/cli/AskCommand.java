@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.admin.json.AnswersReport;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -66,23 +67,24 @@ public final class AskCommand implements Runnable {
                 .filter(member -> !report.failures().containsKey(member))
                 .toList();
         if (!without.isEmpty()) {
-            console.note("banyan: no answer from " + String.join(", ", without));
+            console.note("banyan: no response from " + String.join(", ", without));
         }
         if (!report.silent().isEmpty()) {
             console.note(
-                    "banyan: no answer within " + within.toMillis() + " ms: " + String.join(", ", report.silent()));
+                    "banyan: no response within " + Durations.text(within) + ": " + String.join(", ", report.silent()));
         }
         if (report.answers().isEmpty()) {
-            throw new CommandFailedException("no member has answered" + advice(report));
+            throw new CommandFailedException(withoutResponses(report));
         }
     }
 
-    private String advice(AnswersReport report) {
+    private String withoutResponses(AnswersReport report) {
         if (!report.failures().isEmpty()) {
-            return " successfully";
+            return "no successful responses";
         }
         return report.silent().isEmpty()
-                ? "; run 'banyan answer " + ShellWord.of(topic) + " -- COMMAND' on each member that should respond"
-                : " in time; raise --within";
+                ? "no responses; run 'banyan answer " + ShellWord.of(topic)
+                        + " -- COMMAND' on each member that should respond"
+                : "no responses before the timeout; increase --within";
     }
 }

@@ -70,7 +70,7 @@ public final class CaCommand {
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
-        console.print("made an authority for cluster " + cluster + " in " + directory + ", valid until " + day(end));
+        console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(end));
         console.note("next, for each node: banyan ca issue NODE"
                 + (directory.equals(Path.of(DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
     }
@@ -128,9 +128,9 @@ public final class CaCommand {
         }
         settings(issued.files()).forEach(console::print);
         console.note(
-                "made " + target + ", valid until " + day(issued.validUntil())
+                "created " + target + ", valid until " + day(issued.validUntil())
                         + ". Copy it to the machine of " + node
-                        + ", readable for the node's user alone, and write these settings into its configuration, with the paths there");
+                        + ", make it readable only by the node's user, and add these settings to its configuration, adjusting the paths");
     }
 
     private static List<String> settings(SecuritySettings.Files files) {
@@ -149,7 +149,7 @@ public final class CaCommand {
     private static void requireName(String what, String name, boolean valid, String alternative) {
         if (!valid) {
             throw new CommandFailedException(
-                    what + " must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit" + alternative
+                    what + " must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit" + alternative
                             + ", was '" + name + "'",
                     ExitCode.USAGE);
         }

@@ -36,7 +36,7 @@ final class CancelCommand implements Runnable {
         SendReport report = transfers.client().cancel(id);
         String had = report.verified() == 0
                 ? ""
-                : "; " + report.verified() + " of " + report.members() + " members have the file already";
+                : "; " + report.verified() + " of " + report.members() + " recipients already have the file";
         console.print(id + ": cancelled" + had);
     }
 }

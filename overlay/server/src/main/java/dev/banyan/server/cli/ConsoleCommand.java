@@ -1,7 +1,9 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.tree.config.Durations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +21,6 @@ import picocli.CommandLine.Option;
         },
         footer = {"banyan console", "banyan console --read-only --no-browser"})
 public final class ConsoleCommand implements Runnable {
-    private static final int SECONDS_OF_A_MINUTE = 60;
 
     private final Console console;
 
@@ -47,8 +48,8 @@ public final class ConsoleCommand implements Runnable {
                 : Browser.opener(System.getProperty("os.name", ""), System.getenv());
         Path page = client.stateFile("console.html");
         if (opener.isEmpty() || !Browser.open(opener, page, address)) {
-            console.note("open it in a browser within " + code.validSeconds() / SECONDS_OF_A_MINUTE
-                    + " minutes; it works once");
+            console.note("open this single-use URL in a browser within "
+                    + Durations.text(Duration.ofSeconds(code.validSeconds())));
         }
     }
 }

@@ -45,7 +45,7 @@ final class ContentTarget implements AutoCloseable {
     static ContentTarget file(Path file, Optional<String> digest) {
         Path absolute = followed(file.toAbsolutePath().normalize());
         if (Files.isDirectory(absolute)) {
-            throw new CommandFailedException(file + " is a directory (-o); name a file in it");
+            throw new CommandFailedException(file + " is a directory (-o); give a file name");
         }
         if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
             return device(absolute, digest);
@@ -59,7 +59,8 @@ final class ContentTarget implements AutoCloseable {
             part.toFile().deleteOnExit();
             return new ContentTarget(absolute, part, out, digest);
         } catch (IOException e) {
-            throw new CommandFailedException("cannot write beside " + file + " (-o): " + e.getMessage(), e);
+            throw new CommandFailedException(
+                    "cannot create a temporary file next to " + file + " (-o): " + e.getMessage(), e);
         }
     }
 
@@ -68,7 +69,7 @@ final class ContentTarget implements AutoCloseable {
         try {
             return Files.exists(file) ? file.toRealPath() : file;
         } catch (IOException e) {
-            throw new CommandFailedException("cannot find " + file + " (-o): " + e.getMessage(), e);
+            throw new CommandFailedException("cannot resolve " + file + " (-o): " + e.getMessage(), e);
         }
     }
 
@@ -102,7 +103,7 @@ final class ContentTarget implements AutoCloseable {
 
     private void requireOpen() {
         if (closed) {
-            throw new CommandFailedException("the download was abandoned");
+            throw new CommandFailedException("the download was aborted");
         }
     }
 

@@ -58,7 +58,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
                     .forEach(finding -> console.print((finding.problem() ? "PROBLEM " : "note ") + finding.check()
                             + ": " + finding.text().replaceAll("\\s*\\R\\s*", " ")));
             if (report.findings().isEmpty()) {
-                console.print("all is well; the node " + (report.running() ? "runs" : "does not run"));
+                console.print("no problems found; the node is " + (report.running() ? "running" : "not running"));
             }
         }
         return report.findings().stream().anyMatch(Finding::problem) ? ExitCode.FAILED : ExitCode.OK;

@@ -22,8 +22,8 @@ public final class Failures {
     public static int showUsageError(Console console, ParameterException error, String... arguments) {
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
         String hint = fileLikeOption(arguments)
-                .map(file ->
-                        " What begins with a dash is an option; for the file write " + ShellWord.of("./" + file) + ".")
+                .map(file -> " An argument that starts with a dash is an option; to name the file, write "
+                        + ShellWord.of("./" + file) + ".")
                 .or(() -> suggestion(error).map(s -> " Did you mean " + s + "?"))
                 .orElse("");
         String message = String.valueOf(error.getMessage());
@@ -43,7 +43,7 @@ public final class Failures {
         // First: the classes that are named below may be missing as well.
         if (error instanceof LinkageError) {
             console.error("a part of Banyan cannot be loaded (" + withCause(error)
-                    + "): its file is missing or damaged, or this process may open too few files (ulimit -n)");
+                    + "): a jar is missing or corrupt, or the limit on open files is too low (ulimit -n)");
         } else if (error instanceof CommandFailedException failed) {
             console.error(oneLine(String.valueOf(error.getMessage())));
             exitCode = failed.exitCode();

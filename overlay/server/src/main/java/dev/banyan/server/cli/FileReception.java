@@ -4,6 +4,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -84,7 +85,7 @@ final class FileReception {
             while (status.state() != TransferStatus.State.COMPLETE) {
                 requireHope(status);
                 show(status, progress);
-                requireTime(() -> first.fileName() + " has not arrived whole");
+                requireTime(() -> first.fileName() + " is still incomplete");
                 pause(LOOK_EVERY);
                 status = find(group, first.id()).orElse(status);
             }
@@ -112,8 +113,8 @@ final class FileReception {
     private Path moved(String fileName) {
         Path target = wanted.directory().resolve(fileName);
         if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailedException("the directory " + fileName + " has arrived, and something else is at "
-                    + target + " (--into); move it away, and receive it again");
+            throw new CommandFailedException("received the directory " + fileName + ", but " + target
+                    + " already exists (--into); move it away and repeat the command");
         }
         try {
             // A directory is there as a link to its version.
@@ -135,10 +136,11 @@ final class FileReception {
                 throw new CommandFailedException("cannot join the cluster: " + obstacle);
             });
             if (System.nanoTime() >= deadline) {
-                throw new CommandFailedException("none of " + view.seeds() + " (--seed) has taken this node into a"
-                        + " cluster: check that a node runs there, that it reaches this one at " + node.controlAddress()
-                        + " (--host), that --cluster is its cluster, and that the seed is written exactly as that node"
-                        + " advertises itself ('banyan status' there shows it)");
+                throw new CommandFailedException("cannot join a cluster through " + view.seeds()
+                        + " (--seed); check that a node is running there, that it can reach this one at "
+                        + node.controlAddress()
+                        + " (--host), that --cluster matches, and that the seed is"
+                        + " exactly the address that 'banyan status' shows on that node");
             }
             pause(LOOK_EVERY);
         }
@@ -152,8 +154,8 @@ final class FileReception {
             return joined.join();
         } catch (TimeoutException e) {
             throw timeIsOver(
-                    "no place in the tree of group " + name,
-                    "check --seed and --cluster: 'banyan status' at a node of the cluster shows both");
+                    "not attached to the tree of group " + name,
+                    "check --seed and --cluster against 'banyan status' on a node of the cluster");
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot join group " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
@@ -175,9 +177,10 @@ final class FileReception {
             Optional<String> elsewhere = elsewhere();
             if (!told && elsewhere.isPresent()) {
                 told = true;
-                console.note("banyan: " + elsewhere.get() + "; waits for a file all the same");
+                console.note("banyan: " + elsewhere.get() + "; still waiting for a file");
             }
-            requireTime(() -> "nobody has sent " + wanted.fileName().orElse("a file") + " to group " + group.name()
+            requireTime(() -> wanted.fileName().map(name -> name + " was not").orElse("no file was") + " sent to group "
+                    + group.name()
                     + elsewhere.map(groups -> " (" + groups + ")").orElse(""));
             pause(LOOK_EVERY);
         }
@@ -188,8 +191,8 @@ final class FileReception {
         List<String> groups = node.cluster().toCompletableFuture().join().otherGroups();
         return groups.isEmpty() || groups.contains(wanted.group())
                 ? Optional.empty()
-                : Optional.of("no other member is known in group " + wanted.group() + ", but in "
-                        + String.join(", ", groups) + ": check the name of the group");
+                : Optional.of("group " + wanted.group() + " has no other known member, and the other nodes are in "
+                        + String.join(", ", groups) + "; check the group name");
     }
 
     /** What was over before this node came is none of its business. */
@@ -204,12 +207,12 @@ final class FileReception {
     private static void requireHope(TransferStatus status) {
         if (status.state() == TransferStatus.State.FAILED) {
             throw new CommandFailedException(status.fileName() + " from " + status.source() + " cannot be stored: "
-                    + status.detail() + "; have it sent again");
+                    + status.detail() + "; send it again");
         }
         if (status.state() == TransferStatus.State.ENDED) {
-            throw new CommandFailedException(status.source() + " has ended the transfer of " + status.fileName()
-                    + " before it was here whole"
-                    + (status.detail().isEmpty() ? "" : ": " + status.detail()) + "; have it sent again");
+            throw new CommandFailedException(status.source() + " ended the transfer of " + status.fileName()
+                    + " before it was complete"
+                    + (status.detail().isEmpty() ? "" : ": " + status.detail()) + "; send it again");
         }
     }
 
@@ -221,19 +224,19 @@ final class FileReception {
     private void requireNoSignal() {
         if (signal.isDone()) {
             throw new CommandFailedException(
-                    "stopped by " + signal.join() + " before the file was here", ExitCode.ofSignal(signal.join()));
+                    "stopped by " + signal.join() + " before the file was received", ExitCode.ofSignal(signal.join()));
         }
     }
 
     private void requireTime(Supplier<String> what) {
         if (remainingNanos() <= 0) {
-            throw timeIsOver(what.get(), "give it more time");
+            throw timeIsOver(what.get(), "increase it and try again");
         }
     }
 
     private CommandFailedException timeIsOver(String what, String advice) {
         return new CommandFailedException(
-                what + " within " + Format.seconds(wanted.timeout().toMillis() / 1e3) + " (--timeout); " + advice);
+                "timed out after " + Durations.text(wanted.timeout()) + " (--timeout): " + what + "; " + advice);
     }
 
     private long remainingNanos() {

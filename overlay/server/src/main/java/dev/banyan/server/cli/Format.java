@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -9,10 +10,6 @@ import java.util.concurrent.TimeUnit;
 public final class Format {
     /** Most names that one note lists. */
     static final int NAMES_MAX = 50;
-
-    private static final int SECONDS_OF_A_MINUTE = 60;
-    private static final int SECONDS_OF_AN_HOUR = 3_600;
-    private static final int SECONDS_OF_A_DAY = 86_400;
 
     private Format() {}
 
@@ -54,19 +51,19 @@ public final class Format {
         return decimal(seconds, 1) + " s";
     }
 
-    /** The two largest units of a long time, as in {@code 3 d 4 h}, {@code 2 h 3 min}, {@code 5 min 7 s} or {@code 11.3 s}. */
-    public static String longTime(double seconds) {
-        long whole = (long) seconds;
-        if (whole < SECONDS_OF_A_MINUTE) {
-            return seconds(seconds);
+    /** Formats an age or uptime like {@link Durations#rounded}, with days, as in {@code 3 d 4 h}. Clock skew shows as zero. */
+    public static String duration(Duration duration) {
+        if (duration.isNegative() || duration.isZero()) {
+            return Durations.text(Duration.ZERO);
         }
-        if (whole < SECONDS_OF_AN_HOUR) {
-            return whole / SECONDS_OF_A_MINUTE + " min " + whole % SECONDS_OF_A_MINUTE + " s";
-        }
-        if (whole < SECONDS_OF_A_DAY) {
-            return whole / SECONDS_OF_AN_HOUR + " h " + whole % SECONDS_OF_AN_HOUR / SECONDS_OF_A_MINUTE + " min";
-        }
-        return whole / SECONDS_OF_A_DAY + " d " + whole % SECONDS_OF_A_DAY / SECONDS_OF_AN_HOUR + " h";
+        return duration.toDays() == 0
+                ? Durations.rounded(duration)
+                : duration.toDays() + " d " + duration.toHoursPart() + " h";
+    }
+
+    /** Formats an estimated time, rounded up to whole seconds. */
+    public static String estimate(double seconds) {
+        return duration(Duration.ofSeconds((long) Math.ceil(seconds)));
     }
 
     /** As in {@code 35 %}; {@code 1} is all. */

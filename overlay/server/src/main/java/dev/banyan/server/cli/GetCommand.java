@@ -6,6 +6,7 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.tree.config.BitRate;
+import dev.banyan.tree.config.Durations;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -134,8 +135,8 @@ public final class GetCommand implements Runnable {
         this.environment = environment;
         this.console = console;
         this.stdout = stdout;
-        this.farewell = new Thread(() -> console.note("banyan: the node goes on fetching it; 'banyan transfers"
-                + node.typed() + "' shows it, and 'banyan transfers cancel' ends it"));
+        this.farewell = new Thread(() -> console.note("banyan: the node continues the download; 'banyan transfers"
+                + node.typed() + "' shows it, and 'banyan transfers cancel' stops it"));
     }
 
     @Override
@@ -149,12 +150,12 @@ public final class GetCommand implements Runnable {
         boolean piped = STDOUT.equals(output);
         if (piped && json) {
             throw new ParameterException(
-                    spec.commandLine(), "--json prints to stdout, where -o - sends the file; choose one");
+                    spec.commandLine(), "--json cannot be combined with -o -, because both write to stdout");
         }
         if (piped && targets.isGiven()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--to or --where prints its result to stdout, where -o - sends the file; choose one");
+                    "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
         Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
         try (ContentTarget target =
@@ -175,8 +176,8 @@ public final class GetCommand implements Runnable {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new CommandFailedException(
-                    "the download did not finish within " + Format.seconds(timeout.toMillis() / 1e3)
-                            + " (--timeout); if a node runs, repeating the command continues it",
+                    "the download did not finish within " + Durations.text(timeout)
+                            + " (--timeout); if a node is running, repeat the command to resume",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -243,7 +244,7 @@ public final class GetCommand implements Runnable {
         String last = HttpUrl.of(uri).lastSegment();
         if (!PipedFile.isName(last)) {
             throw new ParameterException(
-                    spec.commandLine(), "the URL does not end with the name of a file; say where it goes: -o FILE");
+                    spec.commandLine(), "the URL does not end with a file name; give one with -o FILE");
         }
         return last;
     }
@@ -256,7 +257,7 @@ public final class GetCommand implements Runnable {
                 Runtime.getRuntime().addShutdownHook(farewell);
                 return new NodeSource(console, client, uri, options, netrc);
             }
-            reason = "no node answers at " + client.address();
+            reason = "no node responds at " + client.address();
         } catch (ConfigException | CommandFailedException e) {
             reason = "no node was found: " + e.getMessage();
         }
@@ -266,7 +267,7 @@ public final class GetCommand implements Runnable {
     private ContentSource direct(URI uri, FetchOptions options, Netrc netrc, String reason) {
         if (noOrigin) {
             throw new CommandFailedException(
-                    "the group cannot supply it, and --no-origin forbids a download: " + reason);
+                    "the group cannot supply the content, and --no-origin forbids a download: " + reason);
         }
         forgetFarewell();
         console.note("banyan: downloading directly from the origin: " + reason);

@@ -3,6 +3,7 @@ package dev.banyan.server.cli;
 import dev.banyan.overlay.fetch.NotSharedException;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -90,7 +91,7 @@ final class GetDownload {
             from = resumed ? from : opened.from();
             boolean hasLength = opened.bytes() != OriginContent.UNKNOWN;
             if (progress == null && showsProgress && hasLength) {
-                progress = console.steadyProgress("fetching", opened.bytes(), "");
+                progress = console.steadyProgress("downloading", opened.bytes(), "");
             }
             byte[] part = new byte[PART_BYTES];
             for (int length = body.read(part); length >= 0; length = body.read(part)) {
@@ -109,7 +110,7 @@ final class GetDownload {
     private ContentSource afterInterruption(ContentSource source, IOException failure, Duration lasted) {
         if (source instanceof NodeSource node) {
             if (!node.answers()) {
-                return direct.apply("the node no longer answers");
+                return direct.apply("the node no longer responds");
             }
             if (lasted.compareTo(NODE_IDLE_MIN) >= 0) {
                 // The node has time limits of its own, and reports the failure in the next response.
@@ -121,17 +122,17 @@ final class GetDownload {
     }
 
     private void pause(IOException failure, boolean answered, Optional<Duration> retryAfter) {
-        String requested =
-                retryAfter.map(time -> Format.seconds(time.toMillis() / 1e3)).orElse("");
+        String requested = retryAfter.map(Durations::text).orElse("");
         Duration wait = retries.afterOutage(answered, retryAfter, target.bytes(), System.nanoTime())
                 .orElseThrow(() -> new CommandFailedException(
-                        "cannot fetch " + url + ": " + failure.getMessage()
+                        "cannot download " + url + ": " + failure.getMessage()
                                 + (requested.isEmpty()
                                         ? ""
-                                        : "; the origin asks to wait " + requested + ", beyond --timeout"),
+                                        : "; the origin requests a retry after " + requested
+                                                + ", which exceeds --timeout"),
                         failure));
         if (!requested.isEmpty()) {
-            console.note("banyan: the origin asks to wait " + requested);
+            console.note("banyan: retrying after " + requested + ", as the origin requests");
         }
         Waiting.pause(wait);
     }

@@ -7,13 +7,13 @@ import java.util.List;
 final class HookText {
     private HookText() {}
 
-    /** As in {@code worked}, {@code runs} or {@code exit code 1: no such service}. */
+    /** As in {@code succeeded}, {@code running} or {@code exit code 1: no such service}. */
     static String of(HookLine hook) {
         List<String> output = hook.output();
         String last = output.isEmpty() ? "" : output.get(output.size() - 1);
         return switch (hook.state()) {
-            case "RUNNING" -> "runs";
-            case "WORKED" -> "worked";
+            case "RUNNING" -> "running";
+            case "WORKED" -> "succeeded";
             default ->
                 hook.exitCode() == null ? last : "exit code " + hook.exitCode() + (last.isEmpty() ? "" : ": " + last);
         };

@@ -58,7 +58,7 @@ public final class JournalCommand implements Runnable {
         if (json) {
             console.printJson(entries);
         } else if (entries.isEmpty()) {
-            console.print("nothing has happened yet");
+            console.print("no events");
         } else {
             JournalText text = new JournalText(ZoneId.systemDefault(), LocalDate.now(ZoneId.systemDefault()));
             entries.forEach(entry -> Wrapping.lines(text.line(entry), console.resultColumns(), INDENT)

@@ -56,19 +56,19 @@ final class JournalText {
             case "ORPHANED" -> "lost parent " + nameOf(entry.from());
             case "CHILD_ATTACHED" -> "child " + nameOf(entry.to()) + " attached";
             case "CHILD_DETACHED" -> "child " + nameOf(entry.to()) + " detached";
-            case "CHILD_SUSPECTED" -> "child " + nameOf(entry.to()) + " is silent";
-            case "CHILD_RECOVERED" -> "child " + nameOf(entry.to()) + " is heard again";
+            case "CHILD_SUSPECTED" -> "child " + nameOf(entry.to()) + " is unresponsive";
+            case "CHILD_RECOVERED" -> "child " + nameOf(entry.to()) + " recovered";
             case "ROOT_CHANGED" -> "root " + nameOf(entry.to());
-            case "TREE_IMPAIRED" -> "the tree is worse than it could be because of " + nameOf(entry.to());
-            case "MISSED" -> "entries missing here";
-            case "RECEIVER_DEMOTED" -> "not waited for any more: " + nameOf(entry.to());
-            case "RECEIVER_BLOCKS" -> "all wait for " + nameOf(entry.to());
-            case "SUBSCRIBER_CUT" -> "subscriber disconnected, too slow";
-            case "DEMOTED_HERE" -> nameOf(entry.from()) + " waits for this node no more";
-            case "LIVE_REFUSED" -> "no room";
-            case "CONTROL_LOST" -> "excluded from the cluster";
-            case "CONTROL_RESTORED" -> "member of the cluster again";
-            case "GROUP_REBUILT" -> "group built anew";
+            case "TREE_IMPAIRED" -> "tree degraded by " + nameOf(entry.to());
+            case "MISSED" -> "gap in the event log";
+            case "RECEIVER_DEMOTED" -> "demoted slow receiver " + nameOf(entry.to());
+            case "RECEIVER_BLOCKS" -> "blocked by slow receiver " + nameOf(entry.to());
+            case "SUBSCRIBER_CUT" -> "disconnected a slow subscriber";
+            case "DEMOTED_HERE" -> "demoted as a slow receiver by " + nameOf(entry.from());
+            case "LIVE_REFUSED" -> "topic limit reached";
+            case "CONTROL_LOST" -> "evicted from the cluster";
+            case "CONTROL_RESTORED" -> "rejoined the cluster";
+            case "GROUP_REBUILT" -> "group restarted";
             default ->
                 entry.kind()
                         + (entry.from() == null ? "" : " from " + entry.from())
@@ -78,7 +78,7 @@ final class JournalText {
 
     private static String parent(@Nullable String from, @Nullable String to) {
         if (from != null && Objects.equals(from, to)) {
-            return "parent " + to + " heard again";
+            return "parent " + to + " recovered";
         }
         if (to == null) {
             return from == null ? "root of the tree" : "parent " + from + " -> none, this node is the root";
@@ -115,13 +115,13 @@ final class JournalText {
         return switch (cause) {
             case "JOINED" -> "";
             case "PARENT_LOST" -> old.equals(entry.to()) ? "" : old + " was lost";
-            case "BEACON_LOST" -> "no word of the root came through " + old;
-            case "CYCLE" -> old + " was below this node";
-            case "CLOSER" -> "nearer to the root";
-            case "DISPLACED" -> old + " made room for another";
-            case "EXCHANGED" -> "changed places with another node";
+            case "BEACON_LOST" -> "no root heartbeat through " + old;
+            case "CYCLE" -> "cycle: " + old + " was a descendant of this node";
+            case "CLOSER" -> "closer to the root";
+            case "DISPLACED" -> "displaced from " + old + " by another node";
+            case "EXCHANGED" -> "swapped positions with another node";
             case "PARENT_LEFT" -> old + " left the group";
-            case "BETTER_ROOT" -> "the tree has another root";
+            case "BETTER_ROOT" -> "the root changed";
             default -> cause;
         };
     }
@@ -129,7 +129,7 @@ final class JournalText {
     /** A root has neither a round trip to its parent nor a way from the root. */
     private static String figures(JournalEntry entry) {
         boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
-        String without = entry.kind().equals("CONTROL_RESTORED") ? " without the cluster" : " without a parent";
+        String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";
         return figure(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
                 + (root
                         ? ""

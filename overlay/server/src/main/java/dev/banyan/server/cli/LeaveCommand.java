@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,13 +42,12 @@ public final class LeaveCommand implements Runnable {
         client.leave();
         while (client.answers()) {
             if (System.nanoTime() - startNanos >= timeout.toNanos()) {
-                throw new CommandFailedException("the node at " + client.address() + " still answers after "
-                        + Format.seconds(timeout.toMillis() / 1e3)
-                        + " (--timeout); it may still be leaving, its log tells more");
+                throw new CommandFailedException("the node at " + client.address() + " is still running after "
+                        + Durations.text(timeout) + " (--timeout); it may still be leaving, so check its log");
             }
             Waiting.pause(LOOK_EVERY);
         }
-        console.print("the node at " + client.address() + " has left in "
+        console.print("the node at " + client.address() + " left in "
                 + Format.seconds((System.nanoTime() - startNanos) / 1e9));
     }
 }

@@ -8,7 +8,7 @@ final class LeaveOnSignal extends FirstSignal {
     /** @param leave gets the name of the first signal, on a thread of its own */
     LeaveOnSignal(Signals signals, Console console, LongSupplier nanoClock, Consumer<String> leave) {
         super(signals, nanoClock, (name, number) -> {
-            console.note("banyan: " + name + ": leaving gracefully; a second signal stops at once");
+            console.note("banyan: " + name + ": leaving gracefully; a second signal stops immediately");
             leave.accept(name);
         });
     }

@@ -46,6 +46,6 @@ final class LimitCommand implements Runnable {
     @Override
     public void run() {
         transfers.client().limit(id, rate);
-        console.print(id + ": " + (rate.bitsPerSecond() == 0 ? "no limit" : "at most " + rate + " from each node"));
+        console.print(id + ": " + (rate.bitsPerSecond() == 0 ? "no limit" : "limited to " + rate + " per node"));
     }
 }

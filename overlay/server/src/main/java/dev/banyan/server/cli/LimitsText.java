@@ -8,13 +8,13 @@ import java.util.List;
 final class LimitsText {
     private LimitsText() {}
 
-    /** Such as {@code at most 40 Mbit/s up and 10 Mbit/s as a source}. */
+    /** Such as {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
     static String of(NodeLimits limits) {
         List<String> words = new ArrayList<>();
         add(words, limits.upBitsPerSecond(), "up");
         add(words, limits.downBitsPerSecond(), "down");
         add(words, limits.sourceBitsPerSecond(), "as a source");
-        return words.isEmpty() ? "no limit" : "at most " + String.join(" and ", words);
+        return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 
     private static void add(List<String> words, long bitsPerSecond, String what) {

@@ -22,7 +22,7 @@ final class Lines {
                     number++;
                 } else if (line.size() == MessageSocket.MESSAGE_BYTES_MAX) {
                     throw new IOException("line " + number + " is longer than " + MessageSocket.MESSAGE_BYTES_MAX
-                            + " bytes, more than a message can be");
+                            + " bytes, the maximum size of a message");
                 } else {
                     line.write(next);
                 }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class LinkEnds {
     private LinkEnds() {}
 
-    /** Such as {@code 5 closed by the other node, 1 came too late for its place}; the most frequent first. */
+    /** Such as {@code 5 closed by the peer, 1 rejected (no free slot)}; the most frequent first. */
     static String of(SortedMap<String, Long> ends) {
         Map<String, Long> words = new LinkedHashMap<>();
         ends.forEach((reason, count) -> words.merge(words(reason), count, Long::sum));
@@ -24,38 +24,38 @@ final class LinkEnds {
     static String words(String reason) {
         return switch (reason) {
             case "CLOSED_HERE" -> "closed by this node";
-            case "CLOSED_BY_PEER" -> "closed by the other node";
-            case "NO_RESERVATION" -> "came too late for a place in the tree";
-            case "UNKNOWN_TRANSFER" -> "were for a transfer that is over or not known yet";
-            case "NO_SLOT" -> "found no place free";
-            case "STOPPING" -> "came while a node was stopping";
-            case "CONNECTION_REFUSED" -> "found no process at the address";
-            case "CONNECTION_LOST" -> "broke off as a process or its connection ended";
-            case "CONNECT_FAILED" -> "could not reach the address";
-            case "SILENT" -> "cut as nothing was heard any more";
-            case "PEER_DOES_NOT_READ" -> "cut as the other node did not read";
-            case "HANDSHAKE_TIMEOUT" -> "not set up in time";
-            case "TOO_MANY_CONNECTIONS", "TOO_MANY_HANDSHAKES" -> "refused as there were too many at once";
-            case "OTHER_CLUSTER" -> "from another cluster";
-            case "OTHER_GROUP" -> "for a group that the node asked is not in";
-            case "VERSION_MISMATCH" -> "from a version that does not fit";
-            case "WRONG_NODE" -> "answered by another node than was asked";
-            case "SELF" -> "answered by this node itself or by one of its name";
-            case "NOT_BANYAN", "HTTP_REQUEST" -> "from something that is no Banyan node";
-            case "TLS_REQUEST" -> "with TLS, which this node does not use";
-            case "NOT_TLS" -> "without TLS, which is demanded";
-            case "TLS_FAILED" -> "failed in TLS, as where a certificate is not trusted";
-            case "WRONG_CERTIFICATE" -> "with the certificate of another node";
+            case "CLOSED_BY_PEER" -> "closed by the peer";
+            case "NO_RESERVATION" -> "rejected (reservation expired)";
+            case "UNKNOWN_TRANSFER" -> "rejected (unknown or finished transfer)";
+            case "NO_SLOT" -> "rejected (no free slot)";
+            case "STOPPING" -> "rejected (node stopping)";
+            case "CONNECTION_REFUSED" -> "failed (connection refused)";
+            case "CONNECTION_LOST" -> "lost (connection reset)";
+            case "CONNECT_FAILED" -> "failed (address unreachable)";
+            case "SILENT" -> "timed out (peer unresponsive)";
+            case "PEER_DOES_NOT_READ" -> "closed (peer not reading)";
+            case "HANDSHAKE_TIMEOUT" -> "timed out (handshake)";
+            case "TOO_MANY_CONNECTIONS", "TOO_MANY_HANDSHAKES" -> "rejected (too many connections)";
+            case "OTHER_CLUSTER" -> "rejected (different cluster)";
+            case "OTHER_GROUP" -> "rejected (different group)";
+            case "VERSION_MISMATCH" -> "rejected (incompatible version)";
+            case "WRONG_NODE" -> "rejected (wrong node at the address)";
+            case "SELF" -> "rejected (own or duplicate node name)";
+            case "NOT_BANYAN", "HTTP_REQUEST" -> "rejected (not a Banyan node)";
+            case "TLS_REQUEST" -> "rejected (unexpected TLS)";
+            case "NOT_TLS" -> "rejected (TLS required)";
+            case "TLS_FAILED" -> "failed (TLS error, such as an untrusted certificate)";
+            case "WRONG_CERTIFICATE" -> "rejected (certificate of another node)";
             case "BAD_HANDSHAKE",
                     "OVERSIZED_FRAME",
                     "EMPTY_FRAME",
                     "UNEXPECTED_TYPE",
                     "MALFORMED_FRAME",
-                    "TRUNCATED_FRAME" -> "cut as what came could not be read";
-            case "PROTOCOL_ERROR" -> "cut as the other node broke the protocol";
+                    "TRUNCATED_FRAME" -> "closed (malformed data)";
+            case "PROTOCOL_ERROR" -> "closed (protocol violation)";
             case "ABORTED" -> "aborted by this node";
-            case "INTERNAL_ERROR" -> "ended by a fault of this node, which its log tells";
-            case "OTHER" -> "refused for a reason that this version does not know";
+            case "INTERNAL_ERROR" -> "closed (internal error; see the log)";
+            case "OTHER" -> "rejected (unknown reason)";
             default -> reason;
         };
     }

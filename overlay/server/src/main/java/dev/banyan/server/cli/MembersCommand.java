@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.admin.json.MemberLine;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -41,13 +42,13 @@ public final class MembersCommand implements Runnable {
         Table table = new Table()
                 .name("member")
                 .text("address", 1)
-                .figure("runs for", 1)
+                .figure("uptime", 1)
                 .figure("round trip", 1)
                 .name("labels");
         members.forEach(member -> table.row(List.of(
                 member.name(),
                 member.address(),
-                Format.longTime(member.runsSeconds()),
+                Format.duration(Duration.ofSeconds(member.runsSeconds())),
                 roundTrip(member),
                 member.labels().entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())

@@ -18,7 +18,7 @@ final class MembersText {
         TransferReport transfer = found.transfer();
         List<String> lines = new ArrayList<>(Wrapping.lines(
                 transfer.fileName() + ", " + TransferTable.size(transfer) + ", from " + transfer.source() + ": "
-                        + how(transfer) + haveIt(transfer),
+                        + how(transfer) + verifiedCount(transfer),
                 width,
                 2));
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
@@ -29,7 +29,9 @@ final class MembersText {
         table.lines(width).forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
             lines.addAll(Wrapping.lines(
-                    "only " + transfer.source() + " knows of the other members: ask that node", width, 0));
+                    "only " + transfer.source() + " knows the progress of the other recipients; run this command there",
+                    width,
+                    0));
         }
         return lines;
     }
@@ -41,12 +43,9 @@ final class MembersText {
         return detail.startsWith(state) ? detail : state + (detail.isEmpty() ? "" : ", " + detail);
     }
 
-    private static String haveIt(TransferReport transfer) {
+    private static String verifiedCount(TransferReport transfer) {
         TransferReport.Receivers receivers = transfer.receivers();
-        return receivers == null
-                ? ""
-                : ", " + receivers.verified() + " of " + Format.count(receivers.members(), "member", "members")
-                        + " have it";
+        return receivers == null ? "" : ", " + receivers.verified() + " of " + receivers.members() + " verified";
     }
 
     /** Why a transfer was cancelled stands above all members. */
@@ -59,9 +58,9 @@ final class MembersText {
 
     private static String state(Member member) {
         return switch (member.state()) {
-            case "WAITING" -> "not begun";
+            case "WAITING" -> "waiting";
             case "RECEIVING" -> "receiving";
-            case VERIFIED -> member.hook() != null && member.hook().state().equals("FAILED") ? "failed" : "has it";
+            case VERIFIED -> member.hook() != null && member.hook().state().equals("FAILED") ? "failed" : "verified";
             case "FAILED" -> "failed";
             case "GONE" -> "gone";
             case "LEFT" -> "left";

@@ -101,7 +101,7 @@ final class MessageSocket<R> implements WebSocket.Listener {
         private static final long serialVersionUID = 1;
 
         BrokenOffException(Throwable cause) {
-            super("the connection to the node broke off: " + cause.getMessage(), cause);
+            super("the connection to the node was lost: " + cause.getMessage(), cause);
         }
     }
 
@@ -137,7 +137,7 @@ final class MessageSocket<R> implements WebSocket.Listener {
 
     @Override
     public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
-        result.completeExceptionally(new IOException("the node closed the connection before it had everything"));
+        result.completeExceptionally(new IOException("the node closed the connection before the upload was complete"));
         return null;
     }
 

@@ -51,8 +51,8 @@ public final class MirrorCommand {
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
         MirrorSettings settings = MirrorSettings.from(banyan.section("mirror"));
         if (!settings.isOn()) {
-            throw new CommandFailedException("the node of " + config
-                    + " has no mirror; set banyan.mirror.port and banyan.mirror.registries, or banyan.mirror.ports");
+            throw new CommandFailedException("the registry mirror is not enabled in " + config
+                    + "; set banyan.mirror.port and banyan.mirror.registries, or banyan.mirror.ports");
         }
         Optional<Path> caFile =
                 OriginSettings.from(banyan.section("origin"), Optional.empty()).caFile();

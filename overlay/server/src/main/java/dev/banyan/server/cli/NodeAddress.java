@@ -42,7 +42,7 @@ record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         String state = settings.getString(STATE_DIRECTORY);
         if (state.isEmpty()) {
             throw new ConfigException.Generic(config + ": " + STATE_DIRECTORY
-                    + " is not set; a node that takes commands writes its token there, so set it");
+                    + " is not set; set it, because commands read the admin token from that directory");
         }
         int port = settings.getInt(PORT);
         String address = port == 0
@@ -57,7 +57,7 @@ record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
             InetAddress address = InetAddress.getByName(host);
             return inUrl(address.isAnyLocalAddress() ? LOOPBACK : host);
         } catch (UnknownHostException e) {
-            throw new CommandFailedException(HOST + ": the host '" + host + "' is not known here; use an address", e);
+            throw new CommandFailedException(HOST + ": cannot resolve the host '" + host + "'; use an IP address", e);
         }
     }
 
@@ -71,15 +71,16 @@ record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
             address = Files.readString(file).strip();
         } catch (NoSuchFileException e) {
             throw new CommandFailedException(
-                    "the node of " + config + " does not run: it has not written its admin address to " + file + "; "
-                            + howToStart(config),
+                    "the node configured in " + config + " is not running: its address file " + file
+                            + " does not exist; " + howToStart(config),
                     e);
         } catch (IOException e) {
             throw unreadable(file, e);
         }
         if (!HOST_AND_PORT.matcher(address).matches()) {
             throw new CommandFailedException(
-                    file + " holds no address host:port; remove it and restart the node of " + config);
+                    file + " does not contain an address (host:port); remove it and restart the node configured in "
+                            + config);
         }
         return address;
     }
@@ -97,18 +98,18 @@ record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
             throw unreadable(tokenFile, e);
         }
         if (!TOKEN.matcher(token).matches()) {
-            throw new CommandFailedException(tokenFile + " holds no token; the node writes it anew when it starts");
+            throw new CommandFailedException(tokenFile + " does not contain a token; restart the node to rewrite it");
         }
         return token;
     }
 
     private static CommandFailedException unreadable(Path file, IOException e) {
         String why = e instanceof NoSuchFileException
-                ? "there is no such file; the node writes it when it starts, so check that --node names its configuration"
-                        + " and that its directories are seen from "
+                ? "no such file; the node writes it at startup, so check that --node names its configuration"
+                        + " and that relative paths in it are valid from "
                         + Path.of("").toAbsolutePath()
                 : e instanceof AccessDeniedException
-                        ? "access is denied; run this as the user that runs the node"
+                        ? "permission denied; run this as the user that runs the node"
                         : e.toString();
         return new CommandFailedException("cannot read " + file + ": " + why, e);
     }

@@ -136,7 +136,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
-        signal.thenRun(() -> close(node, ended));
+        var unused = signal.thenRun(() -> close(node, ended)); // close() reports failures through ended
         try {
             ended.get();
         } catch (ExecutionException e) {

@@ -61,7 +61,7 @@ final class NodeSource implements ContentSource {
         Optional<String> loginHost = header(answer, FetchHeaders.LOGIN_HOST)
                 .filter(host -> netrc.login(host).isPresent());
         if (loginHost.isPresent()) {
-            return new NotSharedException("it redirects to " + loginHost.get()
+            return new NotSharedException("the URL redirects to " + loginHost.get()
                     + ", whose login is in a netrc file that the node does not read");
         }
         if (answer.status() == HttpURLConnection.HTTP_LENGTH_REQUIRED) {

@@ -56,7 +56,7 @@ final class PipedFile {
                     }
                 },
                 PipedFile::sent,
-                "no member has got it");
+                "the transfer failed");
     }
 
     private static @Nullable SendReport sent(String json) throws IOException {

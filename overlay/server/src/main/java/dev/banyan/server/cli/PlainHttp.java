@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.tree.config.Durations;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,7 @@ final class PlainHttp {
             }
             return new Answer(connection.getResponseCode(), body(connection));
         } catch (SocketTimeoutException e) {
-            throw new HttpTimeoutException("no answer within " + answerTime.toSeconds() + " s");
+            throw new HttpTimeoutException("timed out after " + Durations.text(answerTime));
         } finally {
             connection.disconnect();
         }

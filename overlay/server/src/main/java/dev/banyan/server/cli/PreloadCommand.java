@@ -106,8 +106,7 @@ public final class PreloadCommand implements Runnable {
     public void run() {
         List<String> to = targets.to();
         if (to.equals(List.of("0"))) {
-            throw new ParameterException(
-                    spec.commandLine(), "--to 0 would bring it to nobody; give a number from 1 on");
+            throw new ParameterException(spec.commandLine(), "--to 0 selects no member; give a count of 1 or more");
         }
         boolean isNumber = to.size() == 1 && NUMBER.matcher(to.get(0)).matches();
         members = isNumber ? Integer.parseInt(to.get(0)) : 0;
@@ -155,7 +154,7 @@ public final class PreloadCommand implements Runnable {
                 options,
                 names,
                 members,
-                () -> console.note("banyan: the node waits for the file, which somebody else fetches already"));
+                () -> console.note("banyan: waiting for a download of this file that is already in progress"));
     }
 
     private void preload(ImageName image, FetchOptions options) {
@@ -164,8 +163,8 @@ public final class PreloadCommand implements Runnable {
         }
         MirrorSettings mirror = node.mirror();
         if (mirror.registry(image.registry()).isEmpty()) {
-            console.note("banyan: clients at this node do not pull from " + image.registry()
-                    + " through it; banyan.mirror says which registries it has");
+            console.note("banyan: this node does not mirror " + image.registry()
+                    + ", so its clients pull from it directly; see banyan.mirror");
         }
         Platform machines = platform == null ? Platform.ofThisMachine() : Platform.parse(platform);
         AdminClient client = node.client();

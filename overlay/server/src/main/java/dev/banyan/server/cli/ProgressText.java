@@ -81,7 +81,7 @@ final class ProgressText implements ProgressBarRenderer {
     }
 
     private static String left(double seconds) {
-        return Format.longTime(Math.ceil(seconds)).replace(".0 s", " s") + " left";
+        return Format.estimate(seconds) + " left";
     }
 
     private static String bar(long done, long total, int room) {

@@ -87,8 +87,7 @@ public final class PublishCommand implements Runnable {
             throw new CommandFailedException("give either MESSAGE or --file, not both", ExitCode.USAGE);
         }
         if (path != null && !Files.isReadable(path)) {
-            throw new CommandFailedException(
-                    "cannot read " + path + " (--file): there is no such file, or it is not readable");
+            throw new CommandFailedException("cannot read " + path + " (--file): not found or not readable");
         }
         AdminClient client = node.client();
         // Prints the current matches. The node gets the options as typed, so that it follows later changes.
@@ -103,7 +102,7 @@ public final class PublishCommand implements Runnable {
                                 .orElse(""),
                 path == null ? typed() : whole(path),
                 this::published,
-                "publishing ended");
+                "publishing failed");
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
     }
 
@@ -117,7 +116,7 @@ public final class PublishCommand implements Runnable {
     private static MessageSocket.Messages whole(Path path) {
         return to -> {
             if (Files.size(path) > MessageSocket.MESSAGE_BYTES_MAX) {
-                throw new IOException(path + " is longer than a message can be; send it as a file");
+                throw new IOException(path + " exceeds the maximum size of a message; use 'banyan send'");
             }
             to.accept(Files.readAllBytes(path));
         };
@@ -148,17 +147,16 @@ public final class PublishCommand implements Runnable {
     private static String text(PublishReport.OfMessage receipt) {
         StringBuilder text = new StringBuilder()
                 .append(receipt.number())
-                .append(": ")
-                .append(receipt.members())
-                .append(receipt.members() == 1 ? " member has it" : " members have it");
+                .append(": acknowledged by ")
+                .append(Format.count(receipt.members(), "member", "members"));
         receipt.departed()
-                .forEach(gone -> text.append(", not ")
+                .forEach(gone -> text.append(", not by ")
                         .append(gone.member())
                         .append(" (")
                         .append(gone.cause())
                         .append(')'));
         if (receipt.rootChanged()) {
-            text.append(", the root of the tree has changed meanwhile");
+            text.append("; the root changed during delivery");
         }
         return text.toString();
     }

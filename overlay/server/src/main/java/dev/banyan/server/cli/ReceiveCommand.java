@@ -121,7 +121,7 @@ public final class ReceiveCommand implements Runnable {
     public void run() {
         if (file != null && !PipedFile.isName(file)) {
             throw new ParameterException(
-                    spec.commandLine(), "--file must be a plain name, without path, was '" + file + "'");
+                    spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
         }
         Path directory = directory();
         // Others come and go while it waits, and Pekko warns of each that it cannot reach.
@@ -146,7 +146,8 @@ public final class ReceiveCommand implements Runnable {
     private FileReception.Arrived receive(OverlaySettings settings, Path staging, Path directory) {
         FileReception.Wanted wanted = new FileReception.Wanted(group, Optional.ofNullable(file), directory, timeout);
         try (Overlay node = starter.apply(settings)) {
-            console.note("banyan: " + node.name() + " joins group " + group + " at " + String.join(", ", seeds));
+            console.note(
+                    "banyan: " + node.name() + " is joining group " + group + " through " + String.join(", ", seeds));
             return new FileReception(console, node, wanted, staging, signal).take();
         }
     }
@@ -179,7 +180,7 @@ public final class ReceiveCommand implements Runnable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            console.note("banyan: could not remove " + staging + ": " + e);
+            console.note("banyan: cannot remove " + staging + ": " + e);
         }
     }
 

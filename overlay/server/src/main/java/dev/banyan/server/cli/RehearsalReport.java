@@ -38,21 +38,21 @@ final class RehearsalReport {
 
     private void print(SendReport report, SendReport.Rehearsal rehearsal) {
         String time = rehearsal.seconds() == null
-                ? "how long that takes is not known before something was sent"
-                : "about " + Format.longTime(Math.ceil(rehearsal.seconds())).replace(".0 s", " s");
+                ? "no time estimate until a transfer has been measured"
+                : "about " + Format.estimate(rehearsal.seconds());
         console.print(report.fileName() + ", " + Format.bytes(report.fileBytes()) + ": "
-                + Format.count(rehearsal.lacking().size(), "member", "members") + " would get it; " + time);
+                + Format.count(rehearsal.lacking().size(), "member", "members") + " would receive it; " + time);
         List<List<String>> rows = new ArrayList<>();
         rehearsal
                 .lacking()
                 .forEach(lack -> rows.add(List.of(
-                        lack.member(), lack.bytes() == 0 ? "has it" : "lacks " + Format.bytes(lack.bytes()), "")));
+                        lack.member(), lack.bytes() == 0 ? "up to date" : "needs " + Format.bytes(lack.bytes()), "")));
         rehearsal
                 .older()
                 .forEach(member -> rows.add(List.of(
                         member,
                         "OLDER",
-                        "it cannot say what it lacks, or is behind a member that is too old; upgrade them")));
+                        "this member, or one that relays to it, is too old for dry runs; upgrade it")));
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
         Columns.lines(Columns.left(3), rows).forEach(line -> console.print("  " + line));
     }
@@ -62,11 +62,11 @@ final class RehearsalReport {
             throw new CommandFailedException("the node could not read " + report.fileName() + ": " + report.error());
         }
         if (report.members() == 0) {
-            throw new CommandFailedException("nobody would get " + report.fileName()
-                    + ": the node knows no other member of its group; 'banyan status' shows whom it knows");
+            throw new CommandFailedException("no member would receive " + report.fileName()
+                    + ": the node knows no other member of its group; check 'banyan status'");
         }
         if (!report.missing().isEmpty()) {
-            throw new CommandFailedException(report.fileName() + " would not arrive at "
+            throw new CommandFailedException(report.fileName() + " would not reach "
                     + report.missing().size() + " of " + report.members() + " members");
         }
     }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.ReleasesReport.Version;
 import java.util.ArrayList;
@@ -28,8 +29,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan releases", "banyan releases app --json"})
 public final class ReleasesCommand implements Runnable {
-    /** Leading digits of a version ID that commands print. */
-    static final int SHOWN_DIGITS = 12;
 
     private final Console console;
 
@@ -78,11 +77,11 @@ public final class ReleasesCommand implements Runnable {
         Table table = new Table()
                 .name("directory")
                 .text("version", 0)
-                .figure("present at", 0)
-                .figure("kept at", 0)
+                .figure("current on", 0)
+                .figure("previous on", 0)
                 .figure("size", 1)
-                .figure("names", 2)
-                .name("from");
+                .figure("entries", 2)
+                .name("source");
         rows.values().stream()
                 .sorted(Comparator.comparing((Row row) -> row.everywhere.get(0).name())
                         .thenComparing(Row::present, Comparator.reverseOrder())
@@ -91,7 +90,7 @@ public final class ReleasesCommand implements Runnable {
                     Version version = row.everywhere.get(0);
                     table.row(List.of(
                             version.name(),
-                            version.version().substring(0, SHOWN_DIGITS),
+                            VersionId.abbreviate(version.version()),
                             String.valueOf(row.present()),
                             String.valueOf(row.everywhere.size() - row.present()),
                             Format.bytes(version.bytes()),
@@ -99,7 +98,8 @@ public final class ReleasesCommand implements Runnable {
                             version.source()));
                 });
         if (rows.isEmpty()) {
-            console.note("banyan: no member has received " + (name == null ? "a directory" : "a directory " + name));
+            console.note(
+                    "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
         } else {
             table.lines(console.resultColumns()).forEach(console::print);
         }
@@ -109,7 +109,7 @@ public final class ReleasesCommand implements Runnable {
                 .sorted()
                 .forEach(directory -> noteDifferences(directory, report));
         if (!report.silent().isEmpty()) {
-            console.note("banyan: no answer from " + String.join(", ", report.silent()));
+            console.note("banyan: no response from " + String.join(", ", report.silent()));
         }
     }
 
@@ -134,7 +134,7 @@ public final class ReleasesCommand implements Runnable {
                 > 1;
         running.forEach((id, members) -> {
             if (isTie || members.size() < most) {
-                console.note("banyan: " + directory + " is at version " + id.substring(0, SHOWN_DIGITS) + " on "
+                console.note("banyan: " + directory + " is at version " + VersionId.abbreviate(id) + " on "
                         + listed(members));
             }
         });

@@ -38,20 +38,20 @@ public final class ReloadCommand implements Runnable {
         }
         report.changed()
                 .forEach(change -> console.print(
-                        "holds now: " + change.setting() + " = " + shown(change.to()) + was(change.from(), "was ")));
+                        "applied: " + change.setting() + " = " + shown(change.to()) + was(change.from(), "was ")));
         report.needRestart()
-                .forEach(change -> console.print("needs a restart: " + change.setting() + " = " + shown(change.to())
-                        + was(change.from(), "runs with ")));
+                .forEach(change -> console.print("restart required: " + change.setting() + " = " + shown(change.to())
+                        + was(change.from(), "currently ")));
         if (report.changed().isEmpty() && report.needRestart().isEmpty()) {
-            console.print("no setting has changed");
+            console.print("no settings changed");
         }
         if (report.certificate() != null) {
-            console.print("certificates were read again: " + StatusText.validity(report.certificate()));
+            console.print("certificates reloaded: " + StatusText.validity(report.certificate()));
         }
     }
 
     private static String shown(@Nullable String value) {
-        return value == null ? "nothing" : value.isEmpty() ? "\"\"" : value;
+        return value == null ? "unset" : value.isEmpty() ? "\"\"" : value;
     }
 
     private static String was(@Nullable String value, String how) {

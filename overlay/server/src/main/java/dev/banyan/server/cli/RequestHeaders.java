@@ -18,8 +18,7 @@ final class RequestHeaders {
         for (String header : headers) {
             int colon = header.indexOf(':');
             if (colon < 1) {
-                throw new IllegalArgumentException(
-                        "a header has the form 'NAME: VALUE' (-H), one has no name or no colon");
+                throw new IllegalArgumentException("a header (-H) has no name or no colon; write it as 'NAME: VALUE'");
             }
             byName.put(
                     header.substring(0, colon).strip(),

@@ -166,7 +166,7 @@ public final class SendCommand implements Runnable {
         boolean piped = file.toString().equals(STDIN);
         if (name != null && !PipedFile.isName(name)) {
             throw new ParameterException(
-                    spec.commandLine(), "--name must be a plain name, without path, was '" + name + "'");
+                    spec.commandLine(), "--name must be a file name without a path, was '" + name + "'");
         }
         if (!piped) {
             requireNoUrl();
@@ -176,10 +176,10 @@ public final class SendCommand implements Runnable {
             return client.send(file.toAbsolutePath().normalize(), Optional.ofNullable(name), options);
         }
         if (name == null) {
-            throw new ParameterException(spec.commandLine(), "what comes from stdin needs a name: send - --name NAME");
+            throw new ParameterException(spec.commandLine(), "sending stdin requires a name: send - --name NAME");
         }
         if (dryRun) {
-            throw new ParameterException(spec.commandLine(), "--dry-run is for files and directories, not for stdin");
+            throw new ParameterException(spec.commandLine(), "--dry-run cannot be used with stdin");
         }
         return PipedFile.send(client, stdin, name, Optional.ofNullable(limit), targets.others(console, client));
     }
@@ -190,8 +190,8 @@ public final class SendCommand implements Runnable {
                 .map(ReleasesReport.Version::member)
                 .toList();
         if (!without.isEmpty()) {
-            console.note("banyan: without the owners at " + String.join(", ", without)
-                    + ": these nodes do not run as root, or have no banyan.bulk.receive-owners = on");
+            console.note("banyan: owners were not applied on " + String.join(", ", without)
+                    + ": these nodes must run as root with banyan.bulk.receive-owners = on");
         }
     }
 
@@ -213,7 +213,7 @@ public final class SendCommand implements Runnable {
         if (url.matches() && !Files.exists(file)) {
             String last = url.group("last");
             String shown = HttpUrl.redact(typed);
-            throw new CommandFailedException(shown + " is a URL, and only files are sent; use 'banyan get' or"
+            throw new CommandFailedException(shown + " is a URL, not a file; use 'banyan get' or"
                     + " 'banyan preload', or pipe it: "
                     + piped(
                             "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL"),

@@ -40,7 +40,7 @@ record SendWait(int members) {
             }
             if (!NUMBER.matcher(text).matches()) {
                 throw new TypeConversionException(
-                        "'" + text + "' is neither all, none nor a number of members from 1 on");
+                        "'" + text + "' is not 'all', 'none' or a positive number of members");
             }
             return new SendWait(Integer.parseInt(text));
         }

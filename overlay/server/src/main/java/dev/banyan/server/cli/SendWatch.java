@@ -2,6 +2,7 @@ package dev.banyan.server.cli;
 
 import dev.banyan.server.admin.json.SendReport;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,21 +42,22 @@ final class SendWatch {
             return Optional.empty();
         }
         tellAfterNanos *= 2;
-        return Optional.of(
-                "nothing has moved for " + Duration.ofNanos(stillNanos).toSeconds() + " s; " + waitsFor(report));
+        return Optional.of("no progress for "
+                + Format.duration(Duration.ofNanos(stillNanos).truncatedTo(ChronoUnit.SECONDS)) + "; "
+                + waitsFor(report));
     }
 
     private static String waitsFor(SendReport report) {
         if (report.unfinished().isEmpty()
                 && report.hooks() != null
                 && report.hooks().running() > 0) {
-            return "the hook runs still at " + Format.count(report.hooks().running(), "member", "members");
+            return "the hook is still running on " + Format.count(report.hooks().running(), "member", "members");
         }
         if (report.unfinished().isEmpty()) {
-            return report.members() == 0 ? "no receiver is known yet" : "the results of the receivers are awaited";
+            return report.members() == 0 ? "no recipient is known yet" : "waiting for the recipients' results";
         }
         int more = report.members() - report.verified() - report.failed() - NAMES_MAX;
-        return "still at it: "
+        return "waiting for "
                 + report.unfinished().stream()
                         .limit(NAMES_MAX)
                         .map(u -> u.member() + " (" + Format.share(u.verifiedBytes(), report.fileBytes()) + ")")

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.SendReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class SentReport {
     }
 
     private static String shortVersion(SendReport rollback) {
-        return String.valueOf(rollback.rollbackVersion()).substring(0, ReleasesCommand.SHOWN_DIGITS);
+        return VersionId.abbreviate(String.valueOf(rollback.rollbackVersion()));
     }
 
     /** A plain second rollback would go back one more version. */
@@ -86,7 +87,7 @@ final class SentReport {
         }));
         try (Progress progress = begun.rollbackVersion() != null
                 ? bytes -> {}
-                : console.steadyProgress("sending", begun.fileBytes(), "to each")) {
+                : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
             try {
                 return watch(client, begun, progress);
             } finally {
@@ -98,7 +99,7 @@ final class SentReport {
                 throw e;
             }
             throw new CommandFailedException(
-                    "the transfer goes on; 'banyan transfers cancel " + begun.id() + node.typed() + "' ends it",
+                    "the transfer continues; 'banyan transfers cancel " + begun.id() + node.typed() + "' stops it",
                     ExitCode.ofSignal(signal.get()));
         }
     }
@@ -123,7 +124,7 @@ final class SentReport {
     private static String hooks(SendReport report) {
         return report.hooks() == null
                 ? ""
-                : ", hook worked at " + report.hooks().worked() + " of " + report.withHook();
+                : ", hook succeeded on " + report.hooks().worked() + " of " + report.withHook();
     }
 
     /** What a receiver that is alive has, on average. */
@@ -135,10 +136,11 @@ final class SentReport {
     private void printResult(SendReport report) {
         String line = report.fileName() + ": " + report.verified() + " of " + report.members() + " verified"
                 + hooks(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
-        boolean enough = complete(report) && report.through() == report.members() || report.through() >= wait.members();
+        boolean enough =
+                (complete(report) && report.through() == report.members()) || report.through() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
-            console.note("banyan: nothing had to be sent: the members had this content already");
+            console.note("banyan: no data was sent: the recipients already had this content");
         }
         List<List<String>> rows = new ArrayList<>();
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
@@ -155,8 +157,8 @@ final class SentReport {
     private void requireSome(SendReport report) {
         if (report.through() < wait.members()) {
             requireAll(report);
-            throw new CommandFailedException(report.fileName() + " is at " + report.verified()
-                    + " members, which are all" + " there are; " + wait.members() + " were waited for");
+            throw new CommandFailedException(report.fileName() + " reached all recipients (" + report.verified()
+                    + "), but " + wait.members() + " were required");
         }
     }
 
@@ -169,10 +171,10 @@ final class SentReport {
                 .map(f -> f.member() + " (" + HookText.of(f.hook()) + ")")
                 .collect(Collectors.joining(", "));
         int more = report.hooks().failures().size() - FAILURES_MAX;
-        throw new CommandFailedException("the hook for " + report.fileName() + " has not worked at " + where
+        throw new CommandFailedException("the hook for " + report.fileName() + " failed on " + where
                 + (more > 0 ? " and " + more + " more" : "")
                 + (report.rollbackVersion() == null
-                        ? "; send it again to run it there once more"
+                        ? "; send it again to rerun the hook"
                         : "; to run it again, use " + retry(report)
                                 + " with the same members, on a node that hook-from names"));
     }
@@ -182,8 +184,8 @@ final class SentReport {
             throw new CommandFailedException("the node could not send " + report.fileName() + ": " + report.error());
         }
         if (report.members() == 0) {
-            throw new CommandFailedException("nobody has received " + report.fileName()
-                    + ": the node knows no other member of its group; 'banyan" + " status' shows whom it knows");
+            throw new CommandFailedException("no member received " + report.fileName()
+                    + ": the node knows no other member of its group; check 'banyan status'");
         }
         int missing = report.members() - report.verified();
         if (missing > 0 && report.rollbackVersion() != null) {
@@ -193,11 +195,9 @@ final class SentReport {
         }
         if (missing > 0) {
             boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
-            throw new CommandFailedException(
-                    report.fileName() + " is missing at " + missing + " of " + report.members() + " members"
-                            + (mayReturn
-                                    ? "; those that come back soon (banyan.bulk.keep at the node) get it all the same"
-                                    : ""));
+            throw new CommandFailedException(report.fileName() + " is missing on " + missing + " of " + report.members()
+                    + " members"
+                    + (mayReturn ? "; members that return within the source's banyan.bulk.keep still receive it" : ""));
         }
         requireHooks(report);
     }

@@ -50,7 +50,7 @@ public final class StateCommand {
         if (json) {
             console.printJson(tables);
         } else if (tables.isEmpty()) {
-            console.note("banyan: no member has written a value; 'banyan state put TABLE VALUE' does");
+            console.note("banyan: there are no tables; create one with 'banyan state put TABLE VALUE'");
         } else {
             tables.forEach(console::print);
         }
@@ -74,8 +74,9 @@ public final class StateCommand {
             ValueLine value = values.stream()
                     .filter(line -> member.equals(line.member()))
                     .findFirst()
-                    .orElseThrow(() -> new CommandFailedException(member + " has no value in table " + table
-                            + "; 'banyan state get" + node.typed() + " " + ShellWord.of(table) + "' prints who has"));
+                    .orElseThrow(() -> new CommandFailedException(
+                            member + " has no value in table " + table + "; 'banyan state get" + node.typed() + " "
+                                    + ShellWord.of(table) + "' lists the members that have one"));
             if (json) {
                 console.printJson(value);
             } else {
@@ -96,14 +97,14 @@ public final class StateCommand {
                     String.valueOf(value.member()),
                     value.shown(),
                     age(value, now) + " ago",
-                    Boolean.TRUE.equals(value.alive()) ? "" : "has left")));
+                    Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
             lines.lines(console.resultColumns()).forEach(console::print);
         }
     }
 
     private static String age(ValueLine value, Instant now) {
         Duration age = Duration.between(Instant.parse(String.valueOf(value.written())), now);
-        return Format.longTime(Math.max(0, age.toSeconds()));
+        return Format.duration(age);
     }
 
     /** Writes the node's value. */
@@ -176,7 +177,7 @@ public final class StateCommand {
             @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json) {
         AdminClient client = node.client();
-        boolean ended = client.readLines(client.stream(StatePath.changes(table), null), "the changes", line -> {
+        boolean ended = client.readLines(client.stream(StatePath.changes(table), null), "the change stream", line -> {
             show(line, json);
             return !console.outFailed();
         });
@@ -188,15 +189,15 @@ public final class StateCommand {
     private void show(String json, boolean asItIs) throws IOException {
         ValueLine line = Json.read(json, ValueLine.class);
         if (line.error() != null) {
-            throw new CommandFailedException("the changes have ended: " + line.error());
+            throw new CommandFailedException("the change stream ended: " + line.error());
         }
         if (asItIs) {
             console.print(json);
         } else if (line.wasWritten()) {
-            console.print(
-                    line.member() + ": " + line.shown() + (Boolean.TRUE.equals(line.alive()) ? "" : " (has left)"));
+            console.print(line.member() + ": " + line.shown()
+                    + (Boolean.TRUE.equals(line.alive()) ? "" : " (left the group)"));
         } else {
-            console.print(line.member() + " has no value any more");
+            console.print(line.member() + " no longer has a value");
         }
     }
 }

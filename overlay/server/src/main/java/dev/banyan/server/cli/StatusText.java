@@ -3,6 +3,7 @@ package dev.banyan.server.cli;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.status.NodeStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,10 @@ final class StatusText {
     /** @param width most characters of a line */
     static List<String> of(NodeStatus status, int width) {
         StatusText text = new StatusText(width - NAME_WIDTH);
-        text.line("name", status.name() + ", up " + Format.longTime(status.uptimeSeconds()) + ", pid " + status.pid());
+        text.line(
+                "name",
+                status.name() + ", up " + Format.duration(Duration.ofSeconds((long) status.uptimeSeconds())) + ", pid "
+                        + status.pid());
         text.line("cluster", status.cluster() + ", group " + status.group());
         text.line("addresses", "control " + status.controlAddress() + ", links " + status.dataAddress());
         text.certificate(status.certificate());
@@ -41,7 +45,7 @@ final class StatusText {
         text.slow(status.slow());
         text.line(
                 "transfers",
-                status.transfersRunning() + " running, " + status.transfersKept() + " kept for whoever comes late"
+                status.transfersRunning() + " running, " + status.transfersKept() + " retained for late joiners"
                         + failed(status.transferEnds()));
         text.fetched(status.fetched());
         return Columns.lines(Columns.left(2), text.lines);
@@ -50,10 +54,10 @@ final class StatusText {
     private void fetched(NodeStatus.@Nullable Fetched fetched) {
         if (fetched != null && fetched.fromStore() + fetched.fromGroup() + fetched.fromOrigin() > 0) {
             line(
-                    "fetched",
-                    "clients got " + Format.bytes(fetched.fromStore()) + " from the node's store, "
+                    "downloads",
+                    "served " + Format.bytes(fetched.fromStore()) + " from the cache, "
                             + Format.bytes(fetched.fromGroup()) + " from the group and "
-                            + Format.bytes(fetched.fromOrigin()) + " that the node fetched");
+                            + Format.bytes(fetched.fromOrigin()) + " from origins");
         }
     }
 
@@ -63,7 +67,7 @@ final class StatusText {
                 : Stream.of(ends.sent(), ends.received())
                         .mapToLong(counts -> counts.getOrDefault("FAILED", 0L))
                         .sum();
-        return failed == 0 ? "" : ", " + failed + " failed since the start";
+        return failed == 0 ? "" : ", " + failed + " failed since startup";
     }
 
     private void line(String name, String value) {
@@ -80,7 +84,7 @@ final class StatusText {
         }
         line("certificate", validity(certificate));
         if (certificate.problem() != null) {
-            line("", "the files have changed, and CANNOT BE USED: " + certificate.problem());
+            line("", "the files changed and CANNOT BE LOADED: " + certificate.problem());
         }
     }
 
@@ -90,7 +94,7 @@ final class StatusText {
         String day = certificate.validUntil().substring(0, DAY_LENGTH);
         return days < 0
                 ? "EXPIRED on " + day + " (" + certificate.subject()
-                        + "): other nodes take no new connection of this one; renew it"
+                        + "): other nodes reject new connections from this one; renew it"
                 : "valid until " + day + ", " + Format.count(days, "day", "days") + " left"
                         + (certificate.renew() ? " (" + certificate.subject() + "): renew it" : "");
     }
@@ -99,8 +103,8 @@ final class StatusText {
         if (pauses.count() > 0) {
             line(
                     "pauses",
-                    "the process stood still " + Format.count(pauses.count(), "time", "times") + ", "
-                            + Format.seconds(pauses.seconds()) + " in all");
+                    "the process paused " + Format.count(pauses.count(), "time", "times") + ", "
+                            + Format.seconds(pauses.seconds()) + " in total");
         }
     }
 
@@ -126,8 +130,8 @@ final class StatusText {
     private void place(NodeStatus.Place place) {
         String children = place.children().size() + " of " + place.fanOut() + " children"
                 + (place.children().isEmpty() ? "" : ": " + String.join(", ", place.children()));
-        line("place", where(place));
-        line("", children + "; " + Format.count(place.subtreeMembers(), "member", "members") + " below it");
+        line("position", where(place));
+        line("", children + "; " + Format.count(place.subtreeMembers(), "descendant", "descendants"));
         Double error = place.coordinateErrorP50();
         if (error != null) {
             line("", "coordinates predict round trips to within " + Format.percent(error) + " (median)");
@@ -136,14 +140,14 @@ final class StatusText {
 
     private static String where(NodeStatus.Place place) {
         String root = place.root();
-        String attached = place.attached() ? "" : "; NOT ATTACHED: it has not heard from the root lately";
+        String attached = place.attached() ? "" : "; NOT ATTACHED: no recent root heartbeat";
         if (root == null) {
-            return "none: it follows no root yet";
+            return "none: no root is known yet";
         }
         if (place.parent() == null) {
             return (place.attached() ? "root" : "no parent, root " + root) + attached;
         }
-        return "under " + place.parent() + " (round trip " + Format.millis(place.parentRttMillis()) + "), "
+        return "parent " + place.parent() + " (round trip " + Format.millis(place.parentRttMillis()) + "), "
                 + Format.millis(place.delayToRootMillis()) + " from the root " + root + attached;
     }
 
@@ -155,12 +159,13 @@ final class StatusText {
                         + Format.count(topics.streams(), "stream", "streams") + " of "
                         + Format.count(topics.topics(), "topic", "topics") + " known, "
                         + Format.bytes(topics.memoryBytes()) + " of " + Format.bytes(topics.memoryLimitBytes())
-                        + " taken");
+                        + " memory used");
         if (topics.demotions() + topics.refused() + topics.protocolErrors() > 0) {
             line(
                     "",
-                    topics.demotions() + " times somebody too slow was left behind, " + topics.refused()
-                            + " refusals for want of room, " + topics.protocolErrors() + " protocol errors");
+                    Format.count(topics.demotions(), "slow receiver", "slow receivers") + " demoted, "
+                            + topics.refused() + " rejected by limits, "
+                            + Format.count(topics.protocolErrors(), "protocol error", "protocol errors"));
         }
     }
 
@@ -173,15 +178,15 @@ final class StatusText {
                         r.receiver() + " was too slow for " + r.topic() + " " + Format.count(r.count(), "time", "times")
                                 + " (" + r.policy().toLowerCase(Locale.ROOT) + ")"));
         if (receivers.size() > SLOW_SHOWN) {
-            line("", "and " + (receivers.size() - SLOW_SHOWN) + " more, which --json lists");
+            line("", "and " + (receivers.size() - SLOW_SHOWN) + " more (see --json)");
         }
     }
 
     private void traffic(NodeStatus.Traffic traffic) {
         line(
                 "traffic",
-                "sent " + Format.bytes(traffic.bulkBytesSent()) + " of files and "
-                        + Format.bytes(traffic.treeBytesSent()) + " of the tree, received "
+                "sent " + Format.bytes(traffic.bulkBytesSent()) + " of file data and "
+                        + Format.bytes(traffic.treeBytesSent()) + " on tree links, received "
                         + Format.bytes(traffic.bytesReceived()) + "; "
                         + LimitsText.of(new NodeLimits(
                                 traffic.upLimitBitsPerSecond(),

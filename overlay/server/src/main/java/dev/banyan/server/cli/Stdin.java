@@ -31,7 +31,7 @@ final class Stdin extends FilterInputStream {
     private static IOException unreadable(IOException e) {
         return new IOException(
                 "cannot read stdin (" + e.getMessage()
-                        + "); where it is closed, as in some daemons and cron jobs, name a file",
+                        + "); if it is closed, as in some daemons and cron jobs, pass a file instead",
                 e);
     }
 }

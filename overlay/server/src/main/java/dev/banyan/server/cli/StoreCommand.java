@@ -46,7 +46,7 @@ public final class StoreCommand {
     private ContentCache store() {
         return node.store()
                 .orElseThrow(() -> new CommandFailedException(
-                        "this node keeps nothing: neither banyan.origin.directory nor banyan.state-directory is set"));
+                        "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
     }
 
     /** Prints what is there. */
@@ -67,16 +67,16 @@ public final class StoreCommand {
                 .name("name")
                 .figure("size", 0)
                 .text("", 0)
-                .figure("used", 1)
-                .name("content");
+                .figure("last used", 1)
+                .name("cache key");
         items.forEach(item -> table.row(List.of(
                 item.name().isEmpty() ? item.path().getFileName().toString() : item.name(),
                 Format.bytes(item.bytes()),
-                item.whole() ? "" : "unfinished",
-                Format.longTime(age(item, now)) + " ago",
+                item.whole() ? "" : "partial",
+                Format.duration(Duration.between(item.used(), now)) + " ago",
                 item.key().equals(item.name()) ? "" : item.key())));
         if (items.isEmpty()) {
-            console.print("nothing is kept");
+            console.print("the cache is empty");
         } else {
             table.lines(console.resultColumns()).forEach(console::print);
         }
@@ -106,13 +106,13 @@ public final class StoreCommand {
             } else if (check == ContentCache.Check.WRONG) {
                 wrong.add(item);
                 remove(store, item);
-                console.print("removed, as it is damaged: " + item.key());
+                console.print("removed corrupt entry " + item.key());
             }
         }
         int unknown = items.size() - right - wrong.size();
-        console.print(right + " right, " + wrong.size() + " damaged, " + unknown + " without a digest to check");
+        console.print(right + " valid, " + wrong.size() + " corrupt, " + unknown + " without a known digest");
         if (!wrong.isEmpty()) {
-            throw new CommandFailedException("some of what was kept was damaged; check the disk");
+            throw new CommandFailedException("the cache had corrupt entries; check the disk");
         }
     }
 
@@ -126,7 +126,7 @@ public final class StoreCommand {
 
     private static void remove(ContentCache store, Item item) {
         if (!store.remove(item)) {
-            throw new CommandFailedException("cannot remove " + item.path() + "; the log says why");
+            throw new CommandFailedException("cannot remove " + item.path() + "; the log shows the cause");
         }
     }
 
@@ -153,8 +153,8 @@ public final class StoreCommand {
                     .filter(item -> isMeant(item, key) || item.key().equals(rules.upgradeKey(typed)))
                     .toList();
             if (meant.isEmpty()) {
-                throw new CommandFailedException("nothing that is kept is called '" + text + "'; 'banyan store list"
-                        + node.typed() + "' prints what there is");
+                throw new CommandFailedException("no cache entry matches '" + text + "'; 'banyan store list"
+                        + node.typed() + "' lists the entries");
             }
             for (Item item : meant) {
                 remove(store, item);

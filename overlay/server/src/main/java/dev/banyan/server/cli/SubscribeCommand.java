@@ -93,7 +93,7 @@ public final class SubscribeCommand implements Runnable {
         String start = from.toLowerCase(Locale.ROOT);
         if (!start.matches("latest|earliest|[1-9][0-9]{0,17}")) {
             throw new ParameterException(
-                    spec.commandLine(), "--from must be latest, earliest or a number from 1, was '" + from + "'");
+                    spec.commandLine(), "--from must be latest, earliest or a positive number, was '" + from + "'");
         }
         if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
@@ -108,9 +108,10 @@ public final class SubscribeCommand implements Runnable {
         if (!ended) {
             return;
         }
-        String why = "the subscription has ended, because the node leaves its group";
+        String why = "the subscription ended because the node is leaving its group";
         if (count != ENDLESS) {
-            throw new CommandFailedException(why + "; " + (count - left) + " of " + count + " messages came (--count)");
+            throw new CommandFailedException(
+                    why + "; received " + (count - left) + " of " + count + " messages (--count)");
         }
         console.note("banyan: " + why);
     }
@@ -119,7 +120,7 @@ public final class SubscribeCommand implements Runnable {
     private int show(String line) throws IOException {
         TopicLine said = Json.read(line, TopicLine.class);
         if (TopicLine.ERROR.equals(said.type())) {
-            throw new CommandFailedException("the subscription to " + topic + " has ended: " + said.error());
+            throw new CommandFailedException("the subscription to " + topic + " ended: " + said.error());
         }
         boolean message = TopicLine.MESSAGE.equals(said.type());
         if (json && !message && count == 1) {
@@ -134,7 +135,7 @@ public final class SubscribeCommand implements Runnable {
             console.note("banyan: messages " + said.from() + " to " + said.to() + " of " + said.publisher()
                     + " are missing (" + said.cause() + ")");
         } else if (TopicLine.ENDED.equals(said.type())) {
-            console.note("banyan: " + said.publisher() + " says no more (" + said.cause() + ")");
+            console.note("banyan: publisher " + said.publisher() + " ended (" + said.cause() + ")");
         }
         return message ? 1 : 0;
     }

@@ -132,7 +132,7 @@ final class TargetOptions {
         List<String> all = members.stream().map(MemberLine::name).toList();
         for (String name : listed) {
             if (!name.contains("=") && !all.contains(name)) {
-                throw new CommandFailedException("no member is called " + name + "; 'banyan members' lists them");
+                throw new CommandFailedException("no member is named " + name + "; 'banyan members' lists them");
             }
         }
         for (String name : selector.labelNames()) {

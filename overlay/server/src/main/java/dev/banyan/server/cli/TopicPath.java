@@ -15,7 +15,7 @@ final class TopicPath {
     /** A name that is one segment of a path: no address has an empty one, or one of dots. */
     static String segment(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..")) {
-            throw new CommandFailedException("'" + name + "' is no name; choose another");
+            throw new CommandFailedException("'" + name + "' is not a valid name");
         }
         return encoded(name);
     }

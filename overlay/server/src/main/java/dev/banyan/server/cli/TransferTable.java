@@ -24,7 +24,7 @@ final class TransferTable {
                 .name("file")
                 .text("state", 0)
                 .figure("done", 0)
-                .figure("have it", 1)
+                .figure("verified", 1)
                 .figure("size", 2)
                 .figure("received", 5)
                 .figure("rejected", 3)
@@ -38,7 +38,7 @@ final class TransferTable {
                     t.directory() ? t.fileName() + "/" : t.fileName(),
                     state(t),
                     done(t),
-                    haveIt(t),
+                    verifiedCount(t),
                     size(t),
                     Format.bytes(t.bytesReceived()),
                     rejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "",
@@ -131,7 +131,7 @@ final class TransferTable {
         return Format.share(Math.min(each, transfer.fileBytes() - 1), transfer.fileBytes());
     }
 
-    private static String haveIt(TransferReport transfer) {
+    private static String verifiedCount(TransferReport transfer) {
         TransferReport.Receivers receivers = transfer.receivers();
         return receivers == null ? "" : receivers.verified() + " of " + receivers.members();
     }

@@ -26,10 +26,10 @@ final class TreeText {
         List<String> lines = new ArrayList<>(drawing.text(width));
         List<String> apart = drawing.missing(text.nodes.keySet());
         if (!apart.isEmpty()) {
-            lines.addAll(Wrapping.lines("under no root: " + String.join(", ", apart), width, 2));
+            lines.addAll(Wrapping.lines("not connected to a root: " + String.join(", ", apart), width, 2));
         }
         if (!report.silent().isEmpty()) {
-            lines.addAll(Wrapping.lines("no answer from: " + String.join(", ", report.silent()), width, 2));
+            lines.addAll(Wrapping.lines("no response from: " + String.join(", ", report.silent()), width, 2));
         }
         report.lost()
                 .forEach(lost -> lines.addAll(
@@ -66,7 +66,7 @@ final class TreeText {
                         .filter(link ->
                                 link.peer().equals(node.name()) && link.role().equals(CHILD))
                         .findFirst())
-                .map(link -> Format.bytes(link.bytesSent()) + " down")
+                .map(link -> Format.bytes(link.bytesSent()) + " received")
                 .orElse("");
     }
 }

@@ -14,13 +14,13 @@ final class WhyText {
     static List<String> of(WhyReport report, JournalText journal, int width) {
         JournalEntry change = report.change();
         if (change == null) {
-            return List.of(report.member() + " has no place in the tree yet");
+            return List.of(report.member() + " is not attached to the tree yet");
         }
         List<String> lines = new ArrayList<>(Wrapping.lines(
                 report.member() + " " + place(change) + " since " + journal.time(change.at()), width, 2));
         String reason = JournalText.reason(change);
         if (!reason.isEmpty()) {
-            lines.addAll(Wrapping.lines("because " + reason, width, 2));
+            lines.addAll(Wrapping.lines("reason: " + reason, width, 2));
         }
         if (change.reason() != null && change.to() != null) {
             lines.addAll(options(change.to(), change, change.reason()).lines(width));
@@ -30,9 +30,9 @@ final class WhyText {
 
     private static String place(JournalEntry change) {
         if (change.kind().equals("ORPHANED")) {
-            return "looks for a parent";
+            return "has been looking for a parent";
         }
-        return change.to() == null ? "is the root" : "is below " + change.to();
+        return change.to() == null ? "has been the root" : "has been a child of " + change.to();
     }
 
     private static Table options(String parent, JournalEntry change, JournalEntry.Reason reason) {
@@ -47,7 +47,7 @@ final class WhyText {
                 millis(change.rttMillis()),
                 millis(change.delayToRootMillis()),
                 millis(reason.costMillis()),
-                "the parent"));
+                "chosen"));
         reason.turnedDown()
                 .forEach(o -> table.row(List.of(
                         o.member(),

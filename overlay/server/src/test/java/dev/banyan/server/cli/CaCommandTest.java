@@ -31,7 +31,7 @@ class CaCommandTest {
     void printsSettingsWithWhichTheNodeStarts() throws Exception {
         assertThat(ca("init", "--cluster", "shop")).as(console.err()).isEqualTo(ExitCode.OK);
         assertThat(console.out())
-                .startsWith("made an authority for cluster shop in ")
+                .startsWith("created a CA for cluster shop in ")
                 .contains("valid until 20");
         TestConsole issuing = new TestConsole();
         assertThat(issuing.run(

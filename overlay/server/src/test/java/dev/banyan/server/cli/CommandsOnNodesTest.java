@@ -133,10 +133,10 @@ class CommandsOnNodesTest {
                     .isEqualTo(ExitCode.OK);
             assertThat(console.out().lines())
                     .containsExactly(
-                            "holds now: banyan.labels.role = web",
-                            "holds now: banyan.link.up-limit = 1tbit (was 0)",
-                            "holds now: banyan.log-level = warn (was info)",
-                            "needs a restart: banyan.tree.fan-out = 7 (runs with 4)");
+                            "applied: banyan.labels.role = web",
+                            "applied: banyan.link.up-limit = 1tbit (was 0)",
+                            "applied: banyan.log-level = warn (was info)",
+                            "restart required: banyan.tree.fan-out = 7 (currently 4)");
             assertThat(LEVELS).containsExactly("warn");
             AdminClient other = new AdminClient(NodeAddress.find(config("a"), List.of()));
             await().until(() -> other.members().stream()
@@ -153,7 +153,7 @@ class CommandsOnNodesTest {
             Files.writeString(config("b"), before);
             console.run("reload", "--node", config("b").toString());
         }
-        assertThat(console.out()).contains("holds now: banyan.labels.role = nothing (was web)");
+        assertThat(console.out()).contains("applied: banyan.labels.role = unset (was web)");
     }
 
     private static void awaitLabels() {
@@ -342,12 +342,13 @@ class CommandsOnNodesTest {
         assertThat(reader.out()).isEqualTo(lines(500));
         assertThat(writer.out().lines())
                 .containsExactlyElementsOf(IntStream.rangeClosed(1, 500)
-                        .mapToObj(i -> i + ": 1 member has it")
+                        .mapToObj(i -> i + ": acknowledged by 1 member")
                         .toList());
         assertThat(writer.err()).isEqualTo("banyan: published 500 messages on my/news\n");
     }
 
     /** The same line for ever. */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // the test reads only a few thousand lines
     private static final class EndlessLines extends InputStream {
         private static final String LINE = "and so on\n";
         private int at;
@@ -396,8 +397,8 @@ class CommandsOnNodesTest {
 
         assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.FAILED);
         assertThat(reader.err())
-                .endsWith("banyan: the subscription has ended, because the node leaves its group; 1 of 3 messages came"
-                        + " (--count)\n");
+                .endsWith(
+                        "banyan: the subscription ended because the node is leaving its group; received 1 of 3 messages (--count)\n");
     }
 
     @Test
@@ -500,11 +501,12 @@ class CommandsOnNodesTest {
             TestConsole toMore = new TestConsole();
             assertThat(toMore.run(new PreloadCommand(toMore.console()), with(new String[] {url, "--to", "5"}, "a")))
                     .isEqualTo(ExitCode.FAILED);
-            assertThat(toMore.err()).contains("5 were waited for");
+            assertThat(toMore.err()).contains("5 were required");
         }
     }
 
     /** As it is where nobody has opened it for the process. */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first read fails
     private static final class ClosedStdin extends InputStream {
         @Override
         public int read() throws IOException {
@@ -521,7 +523,7 @@ class CommandsOnNodesTest {
                 .isEqualTo(ExitCode.FAILED);
         assertThat(sender.err())
                 .hasLineCount(1)
-                .contains("no member has got it: cannot read stdin (Bad file descriptor)");
+                .contains("the transfer failed: cannot read stdin (Bad file descriptor)");
         TestConsole writer = new TestConsole();
         assertThat(writer.run(
                         new PublishCommand(writer.console(), new ClosedStdin()), with(new String[] {"closed"}, "a")))
@@ -541,7 +543,7 @@ class CommandsOnNodesTest {
 
         assertThat(sending.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(130);
         Matcher told = Pattern.compile(
-                        "banyan: the transfer goes on; 'banyan transfers cancel (\\S+) --node (\\S+)' ends it\n")
+                        "banyan: the transfer continues; 'banyan transfers cancel (\\S+) --node (\\S+)' stops it\n")
                 .matcher(sender.err());
         assertThat(told.find()).as(sender.err()).isTrue();
         assertThat(told.group(2)).isEqualTo(config("a").toString());
@@ -561,15 +563,15 @@ class CommandsOnNodesTest {
         assertThat(first.err()).doesNotContain("already");
         TestConsole again = new TestConsole();
         assertThat(send(again, "", file.toString())).as(again.err()).isEqualTo(ExitCode.OK);
-        assertThat(again.err()).endsWith("banyan: nothing had to be sent: the members had this content already\n");
+        assertThat(again.err()).endsWith("banyan: no data was sent: the recipients already had this content\n");
     }
 
     @Test
     void stdinWithoutANameAndANameWithAPathAreWrongUsage() {
-        assertUsage("what comes from stdin needs a name", "-");
-        assertUsage("--name must be a plain name", "README.md", "--name", "../a");
+        assertUsage("sending stdin requires a name", "-");
+        assertUsage("--name must be a file name without a path", "README.md", "--name", "../a");
         for (String wrong : List.of("../a", "/a", "a/", "a/b", "..", ".", " ", "a\0")) {
-            assertUsage("--name must be a plain name", "-", "--name", wrong);
+            assertUsage("--name must be a file name without a path", "-", "--name", wrong);
         }
     }
 

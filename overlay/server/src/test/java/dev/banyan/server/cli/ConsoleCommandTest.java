@@ -21,7 +21,7 @@ class ConsoleCommandTest extends AdminCommandTest {
         assertThat(run("console", "--read-only")).isEqualTo(ExitCode.OK);
 
         assertThat(recorded.out().lines()).hasSize(2).allMatch(("http://" + admin.address() + "/console#c0de")::equals);
-        assertThat(recorded.err()).contains("within 5 minutes");
+        assertThat(recorded.err()).contains("within 5 min");
         assertThat(admin.requests()).containsExactly("POST /v1/console {}", "POST /v1/console {\"readOnly\":true}");
     }
 

@@ -27,9 +27,18 @@ class FormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"11.34,11.3 s", "59.9,59.9 s", "60,1 min 0 s", "3599,59 min 59 s", "7400,2 h 3 min", "277200,3 d 5 h"})
+    @CsvSource({
+        "-2,0 s",
+        "11.34,11.3 s",
+        "59.9,59.9 s",
+        "60,1 min",
+        "3599,59 min 59 s",
+        "7400,2 h 3 min",
+        "277200,3 d 5 h"
+    })
     void longTimesHaveTheirTwoLargestUnits(double seconds, String text) {
-        assertThat(Format.longTime(seconds)).isEqualTo(text);
+        assertThat(Format.duration(Duration.ofMillis(Math.round(seconds * 1000))))
+                .isEqualTo(text);
     }
 
     @ParameterizedTest

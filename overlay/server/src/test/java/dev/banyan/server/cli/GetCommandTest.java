@@ -245,7 +245,7 @@ class GetCommandTest {
         Path file = directory.resolve("busy");
         assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("status 429", "beyond --timeout");
+        assertThat(console.err()).contains("status 429", "exceeds --timeout");
         assertThat(get(config(), server.uri("/busy").toString(), "-o", file.toString()))
                 .isEqualTo(ExitCode.OK);
         assertThat(file).hasBinaryContent(CONTENT);

@@ -30,7 +30,7 @@ class JournalCommandTest extends AdminCommandTest {
         answer(3, "");
 
         assertThat(run("journal", "--limit", "3")).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).isEqualTo("nothing has happened yet\n");
+        assertThat(recorded.out()).isEqualTo("no events\n");
     }
 
     @ParameterizedTest

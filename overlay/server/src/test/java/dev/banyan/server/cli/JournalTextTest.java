@@ -33,23 +33,23 @@ class JournalTextTest {
                 "PARENT_CHANGED,-,node-4,JOINED,'',parent node-4",
                 "PARENT_CHANGED,-,-,JOINED,'',root of the tree",
                 "PARENT_CHANGED,node-2,-,PARENT_LEFT,'','parent node-2 -> none, this node is the root (node-2 left the group)'",
-                "PARENT_CHANGED,node-2,node-2,PARENT_LOST,'',parent node-2 heard again",
-                "PARENT_CHANGED,node-2,node-4,CLOSER,'',parent node-2 -> node-4 (nearer to the root)",
+                "PARENT_CHANGED,node-2,node-2,PARENT_LOST,'',parent node-2 recovered",
+                "PARENT_CHANGED,node-2,node-4,CLOSER,'',parent node-2 -> node-4 (closer to the root)",
                 "PARENT_CHANGED,node-2,node-4,TELEPORTED,'',parent node-2 -> node-4 (TELEPORTED)",
-                "ORPHANED,node-2,-,BEACON_LOST,'',lost parent node-2 (no word of the root came through node-2)",
-                "TREE_IMPAIRED,-,node-5,-,what to do,the tree is worse than it could be because of node-5 (what to do)",
+                "ORPHANED,node-2,-,BEACON_LOST,'',lost parent node-2 (no root heartbeat through node-2)",
+                "TREE_IMPAIRED,-,node-5,-,what to do,tree degraded by node-5 (what to do)",
                 "CHILD_ATTACHED,-,node-5,-,'',child node-5 attached",
                 "CHILD_DETACHED,-,node-5,-,moved away,child node-5 detached (moved away)",
                 "CHILD_DETACHED,-,a,-,a#1700000000000 closed the link: CLOSED_HERE: late,child a detached (a closed the link: late)",
-                "CHILD_SUSPECTED,-,node-5,-,'',child node-5 is silent",
-                "CHILD_RECOVERED,-,node-5,-,'',child node-5 is heard again",
+                "CHILD_SUSPECTED,-,node-5,-,'',child node-5 is unresponsive",
+                "CHILD_RECOVERED,-,node-5,-,'',child node-5 recovered",
                 "ROOT_CHANGED,-,node-1,-,'',root node-1",
-                "RECEIVER_DEMOTED,-,node-5,-,'',not waited for any more: node-5",
-                "RECEIVER_BLOCKS,-,node-5,-,'',all wait for node-5",
-                "MISSED,-,-,-,12 events,entries missing here (12 events)",
-                "CONTROL_LOST,-,-,-,'',excluded from the cluster",
-                "CONTROL_RESTORED,-,-,-,'',member of the cluster again",
-                "GROUP_REBUILT,-,-,-,an error,group built anew (an error)",
+                "RECEIVER_DEMOTED,-,node-5,-,'',demoted slow receiver node-5",
+                "RECEIVER_BLOCKS,-,node-5,-,'',blocked by slow receiver node-5",
+                "MISSED,-,-,-,12 events,gap in the event log (12 events)",
+                "CONTROL_LOST,-,-,-,'',evicted from the cluster",
+                "CONTROL_RESTORED,-,-,-,'',rejoined the cluster",
+                "GROUP_REBUILT,-,-,-,an error,group restarted (an error)",
                 "TELEPORTED,node-1,node-2,-,'',TELEPORTED from node-1 to node-2"
             })
     void eachKindHasItsWords(
@@ -68,7 +68,7 @@ class JournalTextTest {
         JournalEntry entry = new JournalEntry(AT, "PARENT_CHANGED", "a", "b", "CLOSER", "", 41.4, 60.0, 0.0, null);
 
         assertThat(text.line(entry))
-                .endsWith("parent a -> b (nearer to the root), round trip 41 ms, 60 ms from the root");
+                .endsWith("parent a -> b (closer to the root), round trip 41 ms, 60 ms from the root");
     }
 
     @Test

@@ -15,7 +15,7 @@ class LeaveCommandTest extends AdminCommandTest {
                 .dropsConnection(HEALTH);
 
         assertThat(run("leave")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).matches("the node at " + admin.address() + " has left in [0-9.]+ s\\R");
+        assertThat(recorded.out()).matches("the node at " + admin.address() + " left in [0-9.]+ s\\R");
         assertThat(admin.requests()).startsWith(LEAVE + " {}", HEALTH, HEALTH);
     }
 
@@ -26,7 +26,7 @@ class LeaveCommandTest extends AdminCommandTest {
         assertThat(run("leave", "--timeout", "300ms")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
-                .contains("the node at " + admin.address() + " still answers after 0.3 s (--timeout)");
+                .contains("the node at " + admin.address() + " is still running after 300 ms (--timeout)");
         assertThat(recorded.out()).isEmpty();
     }
 
@@ -35,6 +35,6 @@ class LeaveCommandTest extends AdminCommandTest {
         admin.close();
 
         assertThat(run("leave")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains("nothing answers at " + admin.address());
+        assertThat(recorded.err()).hasLineCount(1).contains("no response from " + admin.address());
     }
 }

@@ -16,7 +16,7 @@ class LimitsCommandTest extends AdminCommandTest {
         admin.answers("GET /v1/limits", 200, SOME);
 
         assertThat(run("limits")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).isEqualTo("at most 40.0 Mbit/s up and 10.0 Mbit/s as a source\n");
+        assertThat(recorded.out()).isEqualTo("limited to 40.0 Mbit/s up, 10.0 Mbit/s as a source\n");
     }
 
     @Test

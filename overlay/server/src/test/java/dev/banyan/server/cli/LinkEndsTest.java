@@ -20,7 +20,6 @@ class LinkEndsTest {
     void theMostFrequentIsFirstAndTheSameWordsAreCountedTogether() {
         assertThat(LinkEnds.of(new TreeMap<>(
                         Map.of("NO_RESERVATION", 1L, "CLOSED_BY_PEER", 5L, "EMPTY_FRAME", 2L, "MALFORMED_FRAME", 1L))))
-                .isEqualTo(
-                        "5 closed by the other node, 3 cut as what came could not be read, 1 came too late for a place in the tree");
+                .isEqualTo("5 closed by the peer, 3 closed (malformed data), 1 rejected (reservation expired)");
     }
 }

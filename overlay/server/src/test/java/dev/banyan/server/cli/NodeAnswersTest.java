@@ -27,7 +27,7 @@ class NodeAnswersTest extends AdminCommandTest {
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
-                .startsWith("banyan: nothing answers at " + address)
+                .startsWith("banyan: no response from " + address)
                 .contains(admin.config(), "start it with 'banyan node --config " + admin.config() + "'");
     }
 
@@ -37,7 +37,7 @@ class NodeAnswersTest extends AdminCommandTest {
         admin.close();
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains("nothing answers at " + admin.address());
+        assertThat(recorded.err()).hasLineCount(1).contains("no response from " + admin.address());
     }
 
     @Test
@@ -47,7 +47,7 @@ class NodeAnswersTest extends AdminCommandTest {
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
-                .startsWith("banyan: cannot read " + admin.stateFile("admin.token") + ": there is no such file");
+                .startsWith("banyan: cannot read " + admin.stateFile("admin.token") + ": no such file");
     }
 
     @Test
@@ -55,7 +55,9 @@ class NodeAnswersTest extends AdminCommandTest {
         Files.writeString(admin.stateFile("admin.token"), "\n");
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains(admin.stateFile("admin.token") + " holds no token");
+        assertThat(recorded.err())
+                .hasLineCount(1)
+                .contains(admin.stateFile("admin.token") + " does not contain a token");
     }
 
     @Test
@@ -68,7 +70,7 @@ class NodeAnswersTest extends AdminCommandTest {
                 .contains(
                         admin.address(),
                         admin.stateFile("admin.token").toString(),
-                        "of another node or of an earlier life");
+                        "belongs to another node or to an earlier run");
         assertThat(admin.requests()).isEmpty();
     }
 
@@ -79,7 +81,7 @@ class NodeAnswersTest extends AdminCommandTest {
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
-                .isEqualTo("banyan: the node at " + admin.address() + " answers: the disk is on fire\n");
+                .isEqualTo("banyan: the node at " + admin.address() + " returned an error: the disk is on fire\n");
     }
 
     @ParameterizedTest
@@ -92,7 +94,8 @@ class NodeAnswersTest extends AdminCommandTest {
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
-                .startsWith("banyan: " + admin.address() + " answers (HTTP " + status + "), but not as a node does");
+                .startsWith("banyan: " + admin.address() + " is not a Banyan admin API (unexpected response, HTTP "
+                        + status + ")");
     }
 
     @ParameterizedTest
@@ -114,7 +117,7 @@ class NodeAnswersTest extends AdminCommandTest {
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .contains(
-                        "does not run",
+                        "is not running",
                         admin.stateFile("admin.address").toString(),
                         "'banyan node --config " + admin.config() + "'");
     }
@@ -125,7 +128,9 @@ class NodeAnswersTest extends AdminCommandTest {
         Files.writeString(admin.stateFile("admin.address"), "http://somewhere/");
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains(admin.stateFile("admin.address") + " holds no address");
+        assertThat(recorded.err())
+                .hasLineCount(1)
+                .contains(admin.stateFile("admin.address") + " does not contain an address");
     }
 
     @Test

@@ -121,7 +121,8 @@ class NodeCommandTest {
 
         assertThat(exit.join()).isEqualTo(ExitCode.OK);
         handler.join();
-        assertThat(recorded.err()).isEqualTo("banyan: SIGTERM: leaving gracefully; a second signal stops at once\n");
+        assertThat(recorded.err())
+                .isEqualTo("banyan: SIGTERM: leaving gracefully; a second signal stops immediately\n");
         assertThat(signals.halted()).isNull();
     }
 

@@ -67,7 +67,10 @@ class ReceiveCommandTest {
         assertThat(run()).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo(directory().resolve("README.md") + "\n");
         assertThat(recorded.err())
-                .contains("joins group g at 10.0.0.7:7350", "receiving README.md: 10 %", "receiving README.md: 100 %");
+                .contains(
+                        "is joining group g through 10.0.0.7:7350",
+                        "receiving README.md: 10 %",
+                        "receiving README.md: 100 %");
         assertThat(node.closed).isTrue();
     }
 
@@ -122,8 +125,7 @@ class ReceiveCommandTest {
 
         assertThat(run()).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
-                .contains(
-                        "banyan: README.md from node-1 cannot be stored: no space left on device; have it sent again\n");
+                .contains("banyan: README.md from node-1 cannot be stored: no space left on device; send it again\n");
         assertThat(node.closed).isTrue();
     }
 
@@ -132,7 +134,7 @@ class ReceiveCommandTest {
         node.shows(status(State.RECEIVING, 500, "")).shows(status(State.ENDED, 500, "cancelled"));
 
         assertThat(run()).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("node-1 has ended the transfer of README.md", "cancelled");
+        assertThat(recorded.err()).contains("node-1 ended the transfer of README.md", "cancelled");
     }
 
     @Test
@@ -167,14 +169,14 @@ class ReceiveCommandTest {
         node.shows(status(State.COMPLETE, 1_000, ""));
 
         assertThat(run("--file", "app-2.tar", "--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("nobody has sent app-2.tar to group g within 0.1 s (--timeout)");
+        assertThat(recorded.err()).contains("timed out after 100 ms (--timeout): app-2.tar was not sent to group g");
         assertThat(directory()).isEmptyDirectory();
     }
 
     @Test
     void aPathIsNoNameOfAFile() {
         assertThat(run("--file", "dir/README.md")).isEqualTo(ExitCode.USAGE);
-        assertThat(recorded.err()).contains("--file must be a plain name, without path, was 'dir/README.md'");
+        assertThat(recorded.err()).contains("--file must be a file name without a path, was 'dir/README.md'");
         assertThat(node.started).isEmpty();
     }
 
@@ -186,8 +188,8 @@ class ReceiveCommandTest {
         assertThat(run()).isEqualTo(128 + 2);
         assertThat(recorded.err())
                 .contains(
-                        "banyan: SIGINT: leaving gracefully; a second signal stops at once\n",
-                        "banyan: stopped by SIGINT before the file was here\n");
+                        "banyan: SIGINT: leaving gracefully; a second signal stops immediately\n",
+                        "banyan: stopped by SIGINT before the file was received\n");
         assertThat(node.closed).isTrue();
         assertThat(directory()).isEmptyDirectory();
         assertThat(signals.halted()).isNull();
@@ -208,7 +210,7 @@ class ReceiveCommandTest {
         node.shows();
 
         assertThat(run("--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("nobody has sent a file to group g within 0.1 s (--timeout)");
+        assertThat(recorded.err()).contains("timed out after 100 ms (--timeout): no file was sent to group g");
         assertThat(node.closed).isTrue();
     }
 
@@ -218,8 +220,8 @@ class ReceiveCommandTest {
 
         assertThat(run("--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
-                .contains("none of [10.0.0.7:7350] (--seed) has taken this node into a cluster")
-                .contains("it reaches this one at 127.0.0.1:4711 (--host)");
+                .contains("cannot join a cluster through [10.0.0.7:7350] (--seed)")
+                .contains("it can reach this one at 127.0.0.1:4711 (--host)");
         assertThat(node.closed).isTrue();
     }
 
@@ -240,7 +242,8 @@ class ReceiveCommandTest {
 
         assertThat(run()).as("somebody may come to that group yet").isEqualTo(ExitCode.OK);
         assertThat(recorded.err())
-                .containsOnlyOnce("no other member is known in group g, but in main: check the name of the group");
+                .containsOnlyOnce(
+                        "group g has no other known member, and the other nodes are in main; check the group name");
     }
 
     @Test
@@ -248,7 +251,8 @@ class ReceiveCommandTest {
         node.findsNoPlace = true;
 
         assertThat(run("--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("no place in the tree of group g within 0.1 s (--timeout); check --seed");
+        assertThat(recorded.err())
+                .contains("after 100 ms (--timeout): not attached to the tree of group g; check --seed");
         assertThat(node.closed).isTrue();
     }
 

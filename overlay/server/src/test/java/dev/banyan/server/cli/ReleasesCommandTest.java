@@ -29,10 +29,10 @@ class ReleasesCommandTest extends AdminCommandTest {
         assertThat(run("releases", "app")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines().map(line -> line.replaceAll(" +", " ")))
                 .containsExactly(
-                        "directory version present at kept at size names from",
+                        "directory version current on previous on size entries source",
                         "app bbbbbbbbbbbb 2 0 4.1 MB 120 node-1",
                         "app aaaaaaaaaaaa 0 2 4.1 MB 120 node-1");
-        assertThat(recorded.err()).isEqualTo("banyan: no answer from node-4\n");
+        assertThat(recorded.err()).isEqualTo("banyan: no response from node-4\n");
     }
 
     @Test

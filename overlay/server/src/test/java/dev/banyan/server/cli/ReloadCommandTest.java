@@ -13,7 +13,7 @@ class ReloadCommandTest extends AdminCommandTest {
 
         assertThat(run("reload")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(run("reload", "--json")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).isEqualTo("no setting has changed\n" + NOTHING + "\n");
+        assertThat(recorded.out()).isEqualTo("no settings changed\n" + NOTHING + "\n");
     }
 
     @Test
@@ -24,8 +24,8 @@ class ReloadCommandTest extends AdminCommandTest {
 
         assertThat(run("reload")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("""
-                holds now: banyan.security.key = "" (was a.key)
-                certificates were read again: valid until 2027-01-01, 12 days left (CN=node-1): renew it
+                applied: banyan.security.key = "" (was a.key)
+                certificates reloaded: valid until 2027-01-01, 12 days left (CN=node-1): renew it
                 """);
     }
 }

@@ -83,7 +83,7 @@ class SendCommandTest extends AdminCommandTest {
                 .hasSize(3)
                 .first()
                 .asString()
-                .matches("sending: 20 %, [0-9.]+ ([kMG]B|bytes)/s to each, 0 of 4 verified");
+                .matches("sending: 20 %, [0-9.]+ ([kMG]B|bytes)/s per recipient, 0 of 4 verified");
         assertThat(recorded.err()).contains("sending: 80 %", "sending: 100 %", "4 of 4 verified");
     }
 
@@ -103,14 +103,14 @@ class SendCommandTest extends AdminCommandTest {
                 .answers(LOOK, 200, json(report(2, 2, 0, 2 * FILE_BYTES, true, null, List.of())));
 
         assertThat(run("send", "README.md", "--wait", "3")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("README.md is at 2 members, which are all there are; 3 were waited for");
+        assertThat(recorded.err()).contains("README.md reached all recipients (2), but 3 were required");
     }
 
     @Test
     void whatIsNothingToWaitForIsWrongUsage() {
         for (String wrong : List.of("some", "0", "-1", "1.5")) {
             assertThat(run("send", "README.md", "--wait=" + wrong)).isEqualTo(ExitCode.USAGE);
-            assertThat(recorded.err()).contains("'" + wrong + "' is neither all, none nor a number of members");
+            assertThat(recorded.err()).contains("'" + wrong + "' is not 'all', 'none' or a positive number of members");
         }
     }
 
@@ -158,7 +158,7 @@ class SendCommandTest extends AdminCommandTest {
                         "README.md: 2 of 4 verified in 1.2 s (" + ID + ")",
                         "  node-3   FAILED  no space left on device",
                         "  node-44  GONE    it died");
-        assertThat(recorded.err()).contains("banyan: README.md is missing at 2 of 4 members");
+        assertThat(recorded.err()).contains("banyan: README.md is missing on 2 of 4 members");
     }
 
     @Test
@@ -168,7 +168,7 @@ class SendCommandTest extends AdminCommandTest {
                 .answers(LOOK, 200, json(withHooks(3, true, new SendReport.Hooks(0, 3, 0, List.of()))));
         assertThat(run("send", "README.md", "--wait", "2")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out())
-                .isEqualTo("README.md: 3 of 3 verified, hook worked at 3 of 3 in 1.2 s (" + ID + ")\n");
+                .isEqualTo("README.md: 3 of 3 verified, hook succeeded on 3 of 3 in 1.2 s (" + ID + ")\n");
     }
 
     @Test
@@ -185,13 +185,12 @@ class SendCommandTest extends AdminCommandTest {
         assertThat(run("send", "README.md")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "README.md: 3 of 3 verified, hook worked at 1 of 3 in 1.2 s (" + ID + ")",
+                        "README.md: 3 of 3 verified, hook succeeded on 1 of 3 in 1.2 s (" + ID + ")",
                         "  web-2  HOOK  exit code 3: no such service",
                         "  web-3  HOOK  ended after 300 s");
         assertThat(recorded.err())
-                .contains(
-                        "the hook for README.md has not worked at web-2 (exit code 3: no such service), web-3 (ended after"
-                                + " 300 s); send it again");
+                .contains("the hook for README.md failed on web-2 (exit code 3: no such service), web-3 (ended after"
+                        + " 300 s); send it again");
     }
 
     @Test
@@ -203,11 +202,11 @@ class SendCommandTest extends AdminCommandTest {
         assertThat(admin.requests()).contains(SEND + " {\"file\":\"/a\",\"dryRun\":true}");
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "README.md, 1.0 MB: 2 members would get it; about 3 s",
-                        "  web-1  has it",
-                        "  web-2  lacks 300.0 kB",
-                        "  old-1  OLDER           it cannot say what it lacks, or is behind a member that is too old; upgrade"
-                                + " them");
+                        "README.md, 1.0 MB: 2 members would receive it; about 3 s",
+                        "  web-1  up to date",
+                        "  web-2  needs 300.0 kB",
+                        "  old-1  OLDER           this member, or one that relays to it, is too old for dry runs;"
+                                + " upgrade it");
     }
 
     @Test
@@ -216,7 +215,7 @@ class SendCommandTest extends AdminCommandTest {
         Missing missing = new Missing("web-3", "FAILED", "no room");
         admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, json(rehearsed(rehearsal, List.of(missing))));
         assertThat(run("send", "/a", "--dry-run")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("would not arrive at 1 of 4 members");
+        assertThat(recorded.err()).contains("would not reach 1 of 4 members");
     }
 
     private static SendReport rehearsed(SendReport.Rehearsal rehearsal, List<Missing> missing) {
@@ -245,7 +244,7 @@ class SendCommandTest extends AdminCommandTest {
         admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, json(report(0, 0, 0, 0, true, null, List.of())));
 
         assertThat(run("send", "README.md")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("nobody has received README.md", "'banyan status'");
+        assertThat(recorded.err()).contains("no member received README.md", "'banyan status'");
     }
 
     @Test
@@ -283,7 +282,7 @@ class SendCommandTest extends AdminCommandTest {
         admin.dropsConnection(SEND);
 
         assertThat(run("send", "README.md")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("nothing answers at " + admin.address());
+        assertThat(recorded.err()).contains("no response from " + admin.address());
         assertThat(admin.requests()).hasSize(1);
     }
 
@@ -293,8 +292,8 @@ class SendCommandTest extends AdminCommandTest {
 
         assertThat(run("send", "/README.md")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
-                .isEqualTo(
-                        "banyan: the node at " + admin.address() + " answers: cannot read /README.md: no such file\n");
+                .isEqualTo("banyan: the node at " + admin.address()
+                        + " returned an error: cannot read /README.md: no such file\n");
     }
 
     @Test
@@ -316,7 +315,7 @@ class SendCommandTest extends AdminCommandTest {
         } finally {
             Files.delete(file);
         }
-        assertThat(recorded.err()).hasLineCount(1).contains("for the file write ./-dash.txt.");
+        assertThat(recorded.err()).hasLineCount(1).contains("to name the file, write ./-dash.txt.");
     }
 
     @Test
@@ -324,7 +323,7 @@ class SendCommandTest extends AdminCommandTest {
         admin.answers("GET /v1/send?name=a", 405, "{\"error\":\"HTTP method not allowed, supported methods: POST\"}");
 
         assertThat(run("send", "-", "--name", "a")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains("of an older release", "restart it");
+        assertThat(recorded.err()).hasLineCount(1).contains("runs an older release", "restart it");
     }
 
     private static SendReport begun() {

@@ -26,7 +26,7 @@ class SendWatchTest {
         assertThat(watch.look(7 * SECOND, report(4, 50, TWO))).isEmpty();
         assertThat(watch.look(12 * SECOND - 1, report(4, 50, TWO))).isEmpty();
         assertThat(watch.look(12 * SECOND, report(4, 50, TWO)))
-                .hasValue("nothing has moved for 5 s; still at it: node-3 (0 %), node-4 (12 %)");
+                .hasValue("no progress for 5 s; waiting for node-3 (0 %), node-4 (12 %)");
     }
 
     @Test
@@ -67,12 +67,12 @@ class SendWatchTest {
         assertThat(watch.look(5 * SECOND, report(0, 0, List.of())))
                 .get()
                 .asString()
-                .endsWith("no receiver is known yet");
+                .endsWith("no recipient is known yet");
         watch.look(6 * SECOND, report(4, 0, List.of()));
         assertThat(watch.look(11 * SECOND, report(4, 0, List.of())))
                 .get()
                 .asString()
-                .endsWith("are awaited");
+                .endsWith("waiting for the recipients' results");
     }
 
     /** One receiver is done. */

@@ -108,7 +108,7 @@ class StateCommandTest {
         run(ExitCode.OK, "a", "put", "watched", "two");
         await().until(() -> watching.out().contains("a: two\n"));
         run(ExitCode.OK, "a", "remove", "watched");
-        await().until(() -> watching.out().endsWith("a has no value any more\n"));
+        await().until(() -> watching.out().endsWith("a no longer has a value\n"));
     }
 
     @Test
@@ -142,12 +142,12 @@ class StateCommandTest {
                 "read text; echo \"$text, too\""));
         answerer.setDaemon(true);
         answerer.start();
-        await().until(() -> answering.err().contains("answers questions of echo"));
+        await().until(() -> answering.err().contains("responding to queries on echo"));
         TestConsole asked = command(ExitCode.OK, "a", Stream.of("ask", "echo", "hello", "--within", "1m"));
         assertThat(asked.out()).isEqualTo("b: hello, too\n");
-        assertThat(asked.err()).isEqualTo("banyan: no answer from a\n");
+        assertThat(asked.err()).isEqualTo("banyan: no response from a\n");
         assertThat(command(ExitCode.FAILED, "a", Stream.of("ask", "nothing")).err())
-                .contains("no answer from a, b", "no member has answered", "banyan answer nothing -- COMMAND");
+                .contains("no response from a, b", "no responses", "banyan answer nothing -- COMMAND");
     }
 
     @Test
@@ -160,8 +160,8 @@ class StateCommandTest {
                 "answer", "odd", "--within", "2s", "--node", config("b").toString(), "--", "sh", "-c", script));
         answerer.setDaemon(true);
         answerer.start();
-        await().until(() -> answering.err().contains("answers questions of odd"));
-        Map.of("hang", "took longer", "flood", "too long", "long", "20000 bytes", "fail", "exit code 3")
+        await().until(() -> answering.err().contains("responding to queries on odd"));
+        Map.of("hang", "took longer", "flood", "too long", "long", "20000 bytes", "fail", "exited with code 3")
                 .forEach((text, cause) -> assertThat(command(
                                         ExitCode.FAILED,
                                         "a",
@@ -169,10 +169,10 @@ class StateCommandTest {
                                 .err())
                         .contains("failed on b: ")
                         .containsAnyOf(cause, "took longer")
-                        .doesNotContain("banyan answer", "no answer from"));
+                        .doesNotContain("banyan answer", "no response from"));
         // A busy machine may need longer than the two seconds for any program.
         await().until(() -> answered("odd").contains("b: fine"));
-        assertThat(answering.err()).contains("took longer than 2000 ms");
+        assertThat(answering.err()).contains("took longer than 2 s");
     }
 
     private static String answered(String topic) {
@@ -197,7 +197,7 @@ class StateCommandTest {
                 .contains("no member is called c");
         assertThat(command(ExitCode.FAILED, "a", Stream.of("answer", "any", "--", "/no/such/program"))
                         .err())
-                .contains("there is no program /no/such/program");
+                .contains("cannot run /no/such/program: not found");
     }
 
     @Test
@@ -216,7 +216,7 @@ class StateCommandTest {
         CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
                 () -> answering.run("answer", "any", "--node", config("alone").toString(), "--", "true"),
                 task -> new Thread(task).start());
-        await().until(() -> answering.err().contains("answers questions"));
+        await().until(() -> answering.err().contains("responding to queries"));
         alone.close();
         await().until(exitCode::isDone);
         assertThat(exitCode.join()).as(answering.err()).isEqualTo(ExitCode.OK);

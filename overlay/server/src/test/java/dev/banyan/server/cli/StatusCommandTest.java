@@ -53,19 +53,19 @@ class StatusCommandTest extends AdminCommandTest {
                         "name         node-1, up 2 h 3 min, pid 4711",
                         "cluster      banyan, group main",
                         "addresses    control 127.0.0.1:7351, links 127.0.0.1:7361",
-                        "pauses       the process stood still 2 times, 1.3 s in all",
+                        "pauses       the process paused 2 times, 1.3 s in total",
                         "membership   MEMBER; 2 members",
                         "             node-1   127.0.0.1:7351  Up       reachable",
                         "             node-20  127.0.0.1:7352  Leaving  UNREACHABLE",
-                        "place        under node-9 (round trip 0.4 ms), 42 ms from the root node-20",
-                        "             2 of 4 children: a, b; 5 members below it",
+                        "position     parent node-9 (round trip 0.4 ms), 42 ms from the root node-20",
+                        "             2 of 4 children: a, b; 5 descendants",
                         "             coordinates predict round trips to within 12 % (median)",
-                        "traffic      sent 128.7 MB of files and 1.2 kB of the tree, received 900 bytes; at most 400.0"
-                                + " Mbit/s up and 1.0 Gbit/s down and 20.0 Mbit/s as a source",
-                        "links ended  2 PEER_GONE, 1 for a group that the node asked is not in",
-                        "topics       1 publisher and 2 subscriptions here; 3 streams of 1 topic known, 65.5 kB of 134.2 MB taken",
-                        "             4 times somebody too slow was left behind, 5 refusals for want of room, 6 protocol errors",
-                        "transfers    1 running, 2 kept for whoever comes late");
+                        "traffic      sent 128.7 MB of file data and 1.2 kB on tree links, received 900 bytes; limited to 400.0"
+                                + " Mbit/s up, 1.0 Gbit/s down, 20.0 Mbit/s as a source",
+                        "links ended  2 PEER_GONE, 1 rejected (different group)",
+                        "topics       1 publisher and 2 subscriptions here; 3 streams of 1 topic known, 65.5 kB of 134.2 MB memory used",
+                        "             4 slow receivers demoted, 5 rejected by limits, 6 protocol errors",
+                        "transfers    1 running, 2 retained for late joiners");
     }
 
     @Test
@@ -80,9 +80,9 @@ class StatusCommandTest extends AdminCommandTest {
                 .contains(
                         "membership  JOINING: no seed answers",
                         "            seeds: 10.0.0.7:7350, 10.0.0.8:7350",
-                        "place       none: it follows no root yet",
-                        "            0 of 4 children; 0 members below it",
-                        "traffic     sent 0 bytes of files and 0 bytes of the tree, received 0 bytes; no limit");
+                        "position    none: no root is known yet",
+                        "            0 of 4 children; 0 descendants",
+                        "traffic     sent 0 bytes of file data and 0 bytes on tree links, received 0 bytes; no limit");
     }
 
     @Test
@@ -98,8 +98,8 @@ class StatusCommandTest extends AdminCommandTest {
                         "             node-7 was too slow for prices 7 times (disconnect)",
                         "             node-6 was too slow for prices 6 times (demote)",
                         "             node-3 was too slow for prices 3 times (demote)",
-                        "             and 2 more, which --json lists",
-                        "transfers    1 running, 2 kept for whoever comes late");
+                        "             and 2 more (see --json)",
+                        "transfers    1 running, 2 retained for late joiners");
         assertThat(recorded.out()).doesNotContain("node-2 was");
     }
 
@@ -108,8 +108,7 @@ class StatusCommandTest extends AdminCommandTest {
         answer(MEMBER, new Place("node-1", null, true, 0, 0, null, 4, List.of(), 1), TRAFFIC);
 
         assertThat(run("status")).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out().lines())
-                .contains("place        root", "             0 of 4 children; 1 member below it");
+        assertThat(recorded.out().lines()).contains("position     root", "             0 of 4 children; 1 descendant");
     }
 
     @Test

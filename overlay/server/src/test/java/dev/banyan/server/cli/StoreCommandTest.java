@@ -59,10 +59,10 @@ class StoreCommandTest {
     @Test
     void whatIsDamagedIsRemoved() throws IOException {
         assertThat(run("verify")).as(console.err()).isEqualTo(ExitCode.OK);
-        assertThat(console.out()).contains("2 right, 0 damaged, 0 without a digest to check");
+        assertThat(console.out()).contains("2 valid, 0 corrupt, 0 without a known digest");
         Files.writeString(store.path(DIGEST), "cantent");
         assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.out()).contains("1 right, 1 damaged, 0 without");
+        assertThat(console.out()).contains("1 valid, 1 corrupt, 0 without");
         assertThat(store.items()).extracting(ContentCache.Item::name).containsExactly("app.tar");
         Files.writeString(store.items().get(0).path(), "Other");
         assertThat(run("verify")).isEqualTo(ExitCode.FAILED);
@@ -72,10 +72,10 @@ class StoreCommandTest {
     @Test
     void whatIsNamedIsRemoved() {
         assertThat(run("remove", "nothing")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("is called 'nothing'", "banyan store list");
+        assertThat(console.err()).contains("no cache entry matches 'nothing'", "banyan store list");
         assertThat(run("remove", URL, DIGEST)).as(console.err()).isEqualTo(ExitCode.OK);
         assertThat(directory.resolve("content")).isEmptyDirectory();
         assertThat(run("list")).isEqualTo(ExitCode.OK);
-        assertThat(console.out()).endsWith("nothing is kept\n");
+        assertThat(console.out()).endsWith("the cache is empty\n");
     }
 }

@@ -32,11 +32,11 @@ class TransfersCommandTest extends AdminCommandTest {
         assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "id            file       state    done  have it      size   received      sent        limit"
+                        "id            file       state    done  verified      size   received      sent        limit"
                                 + "    resumed",
-                        "node-1/17/1   README.md  partial  66 %   2 of 3  128.7 MB   128.9 MB  257.4 MB  40.0 Mbit/s"
+                        "node-1/17/1   README.md  partial  66 %    2 of 3  128.7 MB   128.9 MB  257.4 MB  40.0 Mbit/s"
                                 + "    0 bytes",
-                        "node-22/17/1  a          failed   99 %             1.0 kB  499 bytes   0 bytes            -"
+                        "node-22/17/1  a          failed   99 %              1.0 kB  499 bytes   0 bytes            -"
                                 + "  500 bytes  no space left");
     }
 
@@ -65,15 +65,15 @@ class TransfersCommandTest extends AdminCommandTest {
 
         assertThat(watched(60))
                 .containsExactly(
-                        "id                       file         state    done  have it",
-                        id + "  back~01.tar  partial  66 %   2 of 3",
-                        "node-22/17/1             a            failed   99 %",
+                        "id                       file        state    done  verified",
+                        id + "  bac~01.tar  partial  66 %    2 of 3",
+                        "node-22/17/1             a           failed   99 %",
                         "    no space left");
         assertThat(watched(80))
                 .allMatch(line -> line.length() <= 80)
                 .first()
                 .asString()
-                .contains("have it", "size");
+                .contains("verified", "size");
     }
 
     private List<String> watched(int columns) {
@@ -101,8 +101,8 @@ class TransfersCommandTest extends AdminCommandTest {
         assertThat(run("transfers", "show", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "README.md, 128.7 MB, from node-1: partial, 2 of 3 members have it",
-                        "  node-3  has it     100 %",
+                        "README.md, 128.7 MB, from node-1: partial, 2 of 3 verified",
+                        "  node-3  verified   100 %",
                         "  node-2  receiving   50 %",
                         "  node-4  gone              it died");
         TestConsole second = new TestConsole();
@@ -125,7 +125,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 .containsExactly(
                         "a, 1.0 kB, from node-22: failed, no space left",
                         "  node-1  failed  99 %  no space left",
-                        "only node-22 knows of the other members: ask that node");
+                        "only node-22 knows the progress of the other recipients; run this command there");
     }
 
     @Test
@@ -168,7 +168,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
-                .containsExactly("node-1/17/1: at most 40mbit from each node", "node-1/17/1: no limit");
+                .containsExactly("node-1/17/1: limited to 40mbit per node", "node-1/17/1: no limit");
         assertThat(admin.requests())
                 .containsExactly(
                         "POST /v1/transfers/node-1/17/1/limit {\"limit\":\"40mbit\"}",
@@ -191,7 +191,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 SENT.replace("\"members\":1,\"verified\":0", "\"members\":3,\"verified\":1"));
 
         assertThat(run("transfers", "cancel", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).isEqualTo("node-1/17/1: cancelled; 1 of 3 members have the file already\n");
+        assertThat(recorded.out()).isEqualTo("node-1/17/1: cancelled; 1 of 3 recipients already have the file\n");
     }
 
     @Test
@@ -213,13 +213,13 @@ class TransfersCommandTest extends AdminCommandTest {
         assertThat(runAsIs(
                         "transfers", "--set", "banyan.admin.port=0", "--node", admin.config(), "cancel", "node-1/17/1"))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("does not run");
+        assertThat(recorded.err()).contains("is not running");
     }
 
     @Test
     void whatIsNoIdOrNoRateIsWrongUsage() {
         assertThat(run("transfers", "cancel", "../leave")).isEqualTo(ExitCode.USAGE);
-        assertThat(recorded.err()).contains("'../leave' is no id of a transfer");
+        assertThat(recorded.err()).contains("'../leave' is not a transfer ID");
         assertThat(run("transfers", "limit", "node-1/17/1", "fast")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("'fast'");
         assertThat(run("transfers", "limit", "node-1/17/1", "2tbit")).isEqualTo(ExitCode.USAGE);

@@ -25,10 +25,10 @@ class TreeCommandTest extends AdminCommandTest {
         assertThat(run("tree")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "node-1          root                  2 children",
-                        "├─ node-2     1.5 ms    12.1 MB down  1 child",
-                        "│  └─ node-4  1.5 ms    64.0 kB down",
-                        "└─ node-3     1.5 ms  800 bytes down  not attached");
+                        "node-1          root                      2 children",
+                        "├─ node-2     1.5 ms    12.1 MB received  1 child",
+                        "│  └─ node-4  1.5 ms    64.0 kB received",
+                        "└─ node-3     1.5 ms  800 bytes received  not attached");
     }
 
     @Test
@@ -64,7 +64,8 @@ class TreeCommandTest extends AdminCommandTest {
 
         assertThat(run("tree")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
-                .containsExactly("node-1  root", "under no root: node-7, node-8", "no answer from: node-5, node-6");
+                .containsExactly(
+                        "node-1  root", "not connected to a root: node-7, node-8", "no response from: node-5, node-6");
     }
 
     @Test
@@ -75,8 +76,8 @@ class TreeCommandTest extends AdminCommandTest {
         assertThat(run("tree")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
-                        "node-1       root                1 child",
-                        "└─ node-2  1.5 ms  12.1 MB down",
+                        "node-1       root                    1 child",
+                        "└─ node-2  1.5 ms  12.1 MB received",
                         "node-9       root");
     }
 

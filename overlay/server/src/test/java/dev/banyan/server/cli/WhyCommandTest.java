@@ -25,12 +25,12 @@ class WhyCommandTest extends AdminCommandTest {
         assertThat(run("why", "node-7")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines().skip(1))
                 .containsExactly(
-                        "because nearer to the root: node-3 cost least of those with a free slot",
+                        "reason: closer to the root: node-3 cost least of those with a free slot",
                         "        round trip  from the root    cost",
-                        "node-3      0.4 ms         0.9 ms  1.0 ms  the parent",
+                        "node-3      0.4 ms         0.9 ms  1.0 ms  chosen",
                         "node-5      0.3 ms         0.6 ms  0.7 ms  no free slot",
                         "node-2      2.0 ms          12 ms   13 ms  the parent before");
-        assertThat(recorded.out()).startsWith("node-7 is below node-3 since 2024-01-01 ");
+        assertThat(recorded.out()).startsWith("node-7 has been a child of node-3 since 2024-01-01 ");
     }
 
     @Test
@@ -50,11 +50,11 @@ class WhyCommandTest extends AdminCommandTest {
 
         assertThat(recorded.out().lines().map(line -> line.replaceFirst(" since .*", "")))
                 .containsExactly(
-                        "a is the root",
-                        "because b was lost: it was the heir of the last root",
-                        "c looks for a parent",
-                        "because b was lost: link reset",
-                        "d has no place in the tree yet");
+                        "a has been the root",
+                        "reason: b was lost: it was the heir of the last root",
+                        "c has been looking for a parent",
+                        "reason: b was lost: link reset",
+                        "d is not attached to the tree yet");
     }
 
     @Test

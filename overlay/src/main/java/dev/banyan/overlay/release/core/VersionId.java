@@ -31,6 +31,11 @@ public record VersionId(String manifest, String content) {
 
     /** The leading digits of {@link #text}, for messages. */
     public String shortText() {
-        return text().substring(0, SHORT_DIGITS);
+        return abbreviate(text());
+    }
+
+    /** Returns the leading digits that messages show of an ID given as {@link #text}. */
+    public static String abbreviate(String text) {
+        return text.substring(0, SHORT_DIGITS);
     }
 }
