@@ -10,9 +10,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         description = {
-            "Measures live streams and files on this machine, each participant in a process of its own.",
-            "Figures of different runs do not compare; the ratios within a run do."
+            "Run a benchmark on this machine.",
+            "Each benchmark runs its nodes as separate processes, and most measure Banyan next to other"
+                    + " systems. Compare the ratios within one run; absolute results vary between runs and machines."
         },
+        footer = {"banyan bench fanout", "banyan bench receive --json"},
         subcommands = {
             DistributeBenchCommand.class,
             ReceiveBenchCommand.class,
@@ -34,7 +36,7 @@ final class BenchCommand implements Runnable {
         CommandSpec own = java.util.Objects.requireNonNull(spec);
         throw new ParameterException(
                 own.commandLine(),
-                "no benchmark given; there are "
+                "missing benchmark; choose one of "
                         + String.join(", ", own.subcommands().keySet()));
     }
 }

@@ -24,7 +24,7 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
 
     private final Console console;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the results as one JSON object.")
     private boolean json;
 
     @Spec
@@ -57,7 +57,7 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
     private R measureWatched(O options) {
         try (ProgressWatcher watcher = new ProgressWatcher(console, "bench " + spec.name())) {
             watcher.note("bench " + spec.name() + " takes about " + minutes(expected(options))
-                    + " where no other program is busy");
+                    + " on an otherwise idle machine");
             return measure(options, watcher);
         } catch (BenchException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);

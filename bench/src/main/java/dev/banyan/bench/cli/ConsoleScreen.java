@@ -45,7 +45,7 @@ final class ConsoleScreen implements Screen {
 
     @Override
     public Meter meter(String task, long totalBytes) {
-        return new ProgressMeter(console.steadyProgress(task, totalBytes, "over all receivers"));
+        return new ProgressMeter(console.steadyProgress(task, totalBytes, "in total"));
     }
 
     private record ProgressMeter(Progress progress) implements Meter {

@@ -26,8 +26,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Sends a real file through a tree of nodes while some of them are killed.",
-            "All nodes run in this JVM, with sockets of their own; the delays and rates between them are emulated."
+            "Send a file through local nodes while some are killed.",
+            "Starts nodes in this JVM, each with its own loopback sockets, and emulates the delays and"
+                    + " bandwidth between cities. One node sends a file to all others. During the transfer some"
+                    + " interior nodes are killed, the tree repairs itself, and every surviving copy is verified.",
+            "The demo needs no configuration and deletes its files when it ends."
+        },
+        footer = {
+            "banyan demo",
+            "# Send your own file to 24 nodes and kill 4 of them",
+            "banyan demo --nodes 24 --kill 4 --file image.iso"
         })
 final class DemoCommand implements Runnable {
     private static final int DEFAULT_KILLS = 2;
@@ -39,40 +47,40 @@ final class DemoCommand implements Runnable {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "16",
-            description = "Nodes, the source included, 2 to 64 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, including the source, 2 to 64 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--kill",
             paramLabel = "K",
-            description = "Interior nodes to kill between 20 and 80 %% of the transfer, less than N-1 (default: 2 if N"
-                    + " allows).")
+            description = "Number of interior nodes to kill between 20 %% and 80 %% of the transfer, less than"
+                    + " N-1 (default: 2 if there are enough nodes).")
     private @Nullable Integer kills;
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "What to send (default: lib/modules of the running Java).")
+            description = "File to send (default: lib/modules of the running JDK).")
     private @Nullable Path file;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Where the copies go until the demo ends (default: the directory for temporary files).")
+            description = "Directory for the received copies (default: the system's temporary directory).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir", "."));
 
     @Option(
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "Decides about cities and victims (default: ${DEFAULT-VALUE}).")
+            description = "Random seed that selects the cities and the nodes to kill (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
             names = "--fan-out",
             paramLabel = "F",
             defaultValue = "4",
-            description = "Most children of a node, 1 to 16 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of children per node, 1 to 16 (default: ${DEFAULT-VALUE}).")
     private int fanOut;
 
     @Option(
@@ -81,21 +89,20 @@ final class DemoCommand implements Runnable {
             defaultValue = "nice",
             converter = ProtocolConverter.class,
             completionCandidates = ProtocolConverter.Names.class,
-            description = "Who says which nodes are near: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Protocol that finds nearby nodes: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private BuilderProtocol protocol = BuilderProtocol.NICE;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             description =
-                    "Give up after so many seconds, 1 to 3600 (default: go on for as long as anything moves, but an"
-                            + " hour at most).")
+                    "Timeout in seconds, 1 to 3600 (default: continue while there is progress, for at most one hour).")
     private @Nullable Long timeoutSeconds;
 
-    @Option(names = "--keep", description = "Keep the copies.")
+    @Option(names = "--keep", description = "Do not delete the received copies.")
     private boolean keep;
 
-    @Option(names = "--json", description = "Print one JSON object of figures; the story goes to stderr.")
+    @Option(names = "--json", description = "Print the results as one JSON object, and all other output to stderr.")
     private boolean json;
 
     @Spec

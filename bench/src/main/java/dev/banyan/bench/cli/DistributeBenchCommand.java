@@ -23,11 +23,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "distribute",
         description = {
-            "Sends a file from one host to many, over links of a known rate, and tells how long it took beside the shortest time"
-                    + " possible; beside it a chain of pipes, one copy to each and, where aria2 is installed, its BitTorrent peers"
-                    + " (and, if asked for, a chain that also digests what it receives: hashing-chain).",
-            "Hosts are network namespaces of this machine, which the command makes and removes: it needs root, ip and tc."
-        })
+            "Measure file distribution over rate-limited links.",
+            "Sends a file from one host to many and compares the time with the theoretical lower bound. The"
+                    + " other systems are a chain of pipes (chain), one copy per recipient (star), BitTorrent if aria2"
+                    + " is installed (aria2) and, on request, a chain that also hashes the data (hashing-chain).",
+            "The hosts are network namespaces that the command creates and removes. It requires root, ip and tc."
+        },
+        footer = {"sudo banyan bench distribute", "sudo banyan bench distribute --members 16 --rate 200mbit --kill 2"})
 final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, DistributeReport> {
     /** For the processes of a contestant. */
     private static final double START_SECONDS = 10;
@@ -43,28 +45,28 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             names = "--members",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Receivers, each a host, 1 to 64 (default: ${DEFAULT-VALUE}).")
+            description = "Number of receiving hosts, 1 to 64 (default: ${DEFAULT-VALUE}).")
     private int members;
 
     @Option(
             names = "--rate",
             paramLabel = "RATE",
             defaultValue = "100mbit",
-            description = "Rate of each host's link, up and down, 1mbit to 10gbit (default: ${DEFAULT-VALUE}).")
+            description = "Upload and download rate of each host, 1mbit to 10gbit (default: ${DEFAULT-VALUE}).")
     private String rate = "";
 
     @Option(
             names = "--kill",
             paramLabel = "N",
             defaultValue = "0",
-            description =
-                    "In as many runs more kill N receivers in mid-transfer, and start them again when the others have the file"
-                            + " (default: ${DEFAULT-VALUE}).")
+            description = "Repeat the runs with N recipients killed in mid-transfer and restarted after the"
+                    + " others have finished (default: ${DEFAULT-VALUE}).")
     private int killed;
 
     @Option(
             names = "--slow-quarter",
-            description = "The last quarter of the receivers has a quarter of that rate; both parts are told apart.")
+            description = "Limit a quarter of the recipients to a quarter of the rate, and report fast and slow"
+                    + " recipients separately.")
     private boolean slowQuarter;
 
     @Option(
@@ -72,7 +74,7 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             paramLabel = "TIME",
             defaultValue = "0s",
             converter = DurationConverter.class,
-            description = "Delay of one way between any two hosts, 0s to 1s; needs netem (default: ${DEFAULT-VALUE}).")
+            description = "One-way delay between any two hosts, 0s to 1s; requires netem (default: ${DEFAULT-VALUE}).")
     private Duration delay = Duration.ZERO;
 
     @Option(
@@ -80,30 +82,30 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             paramLabel = "SIZE",
             defaultValue = "32MiB",
             converter = FileSizeConverter.class,
-            description = "Size of the file, in bytes or as in 1KiB, 64MiB, 2GiB (default: ${DEFAULT-VALUE}).")
+            description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
     private long sizeBytes;
 
     @Option(
             names = "--runs",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Files sent by each contestant, 1 to 100; the median counts (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Measured transfers per system, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
     private int runs;
 
     @Option(
             names = "--warm-ups",
             paramLabel = "N",
             defaultValue = "16",
-            description =
-                    "Most files before them that do not count, until compilers rest, 0 to 100 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
+                    + " settled (default: ${DEFAULT-VALUE}).")
     private int warmUpsMax;
 
     @Option(
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
-            description =
-                    "Who takes part, in the order of their turns (default: banyan,chain,star and, where it is installed, aria2).")
+            description = "Systems to measure, in this order (default: banyan,chain,star and, if installed, aria2).")
     private List<String> contestants = List.of();
 
     DistributeBenchCommand(Console console) {
@@ -159,16 +161,16 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         all.forEach((name, figures) -> parts(name, figures).ifPresent(lines::add));
         DistributeReport.Killed killedThen = report.killed();
         if (killedThen != null) {
-            lines.add("banyan, " + killedThen.members() + " killed in mid-transfer: the others "
+            lines.add("banyan with " + killedThen.members() + " killed in mid-transfer: the others took "
                     + Format.decimal(killedThen.seconds(), 2) + " s (" + Format.decimal(killedThen.secondsMin(), 2)
-                    + ".."
-                    + Format.decimal(killedThen.secondsMax(), 2) + "), "
+                    + ".." + Format.decimal(killedThen.secondsMax(), 2) + "), "
                     + Format.decimal(killedThen.ratioToUndisturbed(), 3)
-                    + " of the time without; started again they received "
-                    + Format.decimal(killedThen.refetchedMost(), 3) + " of what they lacked at most");
+                    + " times the undisturbed time; restarted nodes received at most "
+                    + Format.decimal(killedThen.refetchedMost(), 3) + " times their missing bytes");
         }
-        lines.add("the bound is " + Format.decimal(report.boundSeconds(), 2) + " s: " + Format.bytes(report.fileBytes())
-                + " to " + report.members() + " at " + new BitRate(report.rateBitsPerSecond()) + " per second");
+        lines.add("the lower bound is " + Format.decimal(report.boundSeconds(), 2) + " s: "
+                + Format.bytes(report.fileBytes()) + " to " + report.members() + " recipients at "
+                + new BitRate(report.rateBitsPerSecond()) + " per second");
         return lines;
     }
 
@@ -177,11 +179,12 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         DistributeReport.Part slow = figures.slow();
         return fast == null || slow == null
                 ? Optional.empty()
-                : Optional.of(name + ": receivers of full rate " + part(fast) + ", of a quarter of it " + part(slow));
+                : Optional.of(name + ": fast recipients " + part(fast) + "; slow recipients " + part(slow));
     }
 
     private static String part(DistributeReport.Part part) {
-        return Format.decimal(part.seconds(), 2) + " s, " + Format.decimal(part.ratioToBound(), 3) + " of their bound";
+        return Format.decimal(part.seconds(), 2) + " s, " + Format.decimal(part.ratioToBound(), 3)
+                + " times their lower bound";
     }
 
     private static List<String> row(String name, DistributeReport.Figures figures) {

@@ -22,10 +22,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "fanout",
         description = {
-            "Lets one publisher reach many subscribers, each a process, over Banyan, a bare tree of TCP sockets, JGroups and NATS"
-                    + " in turn. NATS takes part where nats-server is installed.",
-            "Without --rate the publisher goes as fast as the slowest subscriber, and a delay counts from when a message was"
-                    + " published; with it, from when the message was due."
+            "Measure topic throughput and latency.",
+            "One publisher sends messages to many subscriber processes over Banyan, a plain tree of TCP"
+                    + " sockets, JGroups and NATS in turn. NATS is measured only if nats-server is installed.",
+            "Without --rate, the publisher runs as fast as the slowest subscriber, and latency is measured"
+                    + " from the time of publishing. With --rate, it is measured from the time at which the message was"
+                    + " due."
+        },
+        footer = {
+            "banyan bench fanout",
+            "# Measure latency at a fixed rate",
+            "banyan bench fanout --rate 10000 --size 1KiB"
         })
 final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutReport> {
     /** Until the processes of a contestant know each other. */
@@ -42,7 +49,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             names = "--subscribers",
             paramLabel = "N",
             defaultValue = "7",
-            description = "Subscribers, each a process, 1 to 64 (default: ${DEFAULT-VALUE}).")
+            description = "Number of subscriber processes, 1 to 64 (default: ${DEFAULT-VALUE}).")
     private int subscribers;
 
     @Option(
@@ -50,61 +57,59 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             paramLabel = "BYTES",
             defaultValue = "100",
             converter = MessageSizeConverter.class,
-            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
+            description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Messages per second; 0 = as fast as all take them (default: ${DEFAULT-VALUE}).")
+            description = "Messages per second, or 0 for as fast as possible (default: ${DEFAULT-VALUE}).")
     private long rate;
 
     @Option(
             names = "--window",
             paramLabel = "MESSAGES",
-            description =
-                    "Most messages that the publisher is ahead of the slowest subscriber; 0 = as many as each system keeps"
-                            + " (default: 1000; with --rate: 0).")
+            description = "Maximum number of messages by which the publisher may lead the slowest subscriber, or"
+                    + " 0 for each system's own limit (default: 1000; with --rate: 0).")
     private @Nullable Integer window;
 
     @Option(
             names = "--fan-out",
             paramLabel = "F",
             defaultValue = "4",
-            description = "Most children in Banyan's tree and the bare one, 1 to 16 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of children per node in Banyan's tree and the TCP tree, 1 to 16"
+                    + " (default: ${DEFAULT-VALUE}).")
     private int fanOut;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Turns of each contestant (default: ${DEFAULT-VALUE}).")
+            description = "Measurements per system (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = {"--seconds", "--duration"},
             paramLabel = "S",
             defaultValue = "4",
-            description = "Measured in each turn (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--first-warm-up",
             paramLabel = "S",
             defaultValue = "0",
-            description =
-                    "Before the warm-up of the first round, wait until compilers rest, at most so many seconds; they may take 240"
-                            + " (default: ${DEFAULT-VALUE}).")
+            description = "Before the first warm-up, wait up to S seconds for JIT compilation to settle, which"
+                    + " can take 240 s (default: ${DEFAULT-VALUE}).")
     private double firstWarmUp;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             converter = SecondsConverter.class,
-            description =
-                    "Messages flow that long before the first measurement of each contestant, and 3s at most before later ones"
-                            + " (default: 15s; with --first-warm-up: 3s).")
+            description = "Warm-up time before each system's first measurement; later warm-ups last at most 3s"
+                    + " (default: 15s; with --first-warm-up: 3s).")
     private @Nullable Duration warmUp;
 
     @Option(
@@ -112,7 +117,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             paramLabel = "NAME",
             split = ",",
             defaultValue = "banyan,tcp-tree,jgroups,nats",
-            description = "Who takes part, in the order of their turns; there are aeron and pekko, too (default:"
+            description = "Systems to measure, in this order; aeron and pekko are also available (default:"
                     + " ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 
@@ -174,7 +179,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                 "CPU us/delivery",
                 "p50 ms",
                 "p99 ms",
-                "worst ms",
+                "max ms",
                 "lost",
                 "repeated",
                 "reordered"));
@@ -194,7 +199,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                         Long.toString(figures.reordered()))));
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
-        lines.add("start s: from the start of the processes until the first message was at every subscriber");
+        lines.add("start s: time from starting the processes until every subscriber received the first message");
         report.contestants()
                 .forEach((name, figures) ->
                         figures.failures().stream().distinct().forEach(failure -> lines.add(name + ": " + failure)));
@@ -202,11 +207,11 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
         if (banyan != null) {
             compare(
                     lines,
-                    "the best of the others",
+                    "the best other system",
                     banyan.rateToBestRival(),
                     banyan.cpuToBestRival(),
                     banyan.p99ToBestRival());
-            compare(lines, "the bare TCP tree", banyan.rateToTcpTree(), banyan.cpuToTcpTree(), banyan.p99ToTcpTree());
+            compare(lines, "the plain TCP tree", banyan.rateToTcpTree(), banyan.cpuToTcpTree(), banyan.p99ToTcpTree());
         }
         return lines;
     }

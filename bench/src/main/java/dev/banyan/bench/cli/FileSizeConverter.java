@@ -18,13 +18,13 @@ final class FileSizeConverter implements ITypeConverter<Long> {
     public Long convert(String text) {
         Matcher matcher = SIZE.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("must be in bytes or as in 64MiB, was " + text);
+            throw new TypeConversionException("must be a number of bytes or a size such as 64MiB, was " + text);
         }
         try {
             return Math.multiplyExact(
                     Long.parseLong(matcher.group(1)), 1L << UNIT_BITS * UNITS.indexOf(matcher.group(2)));
         } catch (ArithmeticException e) {
-            throw new TypeConversionException("is too much: " + text);
+            throw new TypeConversionException("is too large: " + text);
         }
     }
 }

@@ -20,7 +20,8 @@ final class MessageSizeConverter implements ITypeConverter<Integer> {
         try {
             return Math.toIntExact(new FileSizeConverter().convert(text));
         } catch (TypeConversionException | ArithmeticException e) {
-            throw new TypeConversionException("must be in bytes or as in 1KiB, and at most 1MiB, was " + text);
+            throw new TypeConversionException(
+                    "must be a number of bytes or a size such as 1KiB, at most 1MiB, was " + text);
         }
     }
 }

@@ -21,11 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "node",
         description = {
-            "Measures what a node costs beside the work of its machine: its start, its processor time and wake-ups while nothing"
-                    + " happens, its memory, and a command that asks it.",
-            "banyan is the command 'banyan node', embedded a node in an application. Beside them are a member of a JGroups cluster"
-                    + " and a node of a bare Pekko cluster. One contestant runs at a time."
-        })
+            "Measure the start time, CPU and memory of an idle node.",
+            "Measures the start time, the CPU time and wake-ups while idle, the memory use, and the cost of"
+                    + " a status request. The systems run one at a time: a standalone node (banyan), an embedded node"
+                    + " (embedded), a JGroups member (jgroups) and a plain Pekko Cluster node (pekko)."
+        },
+        footer = {"banyan bench node", "banyan bench node --contestants banyan --threads"})
 final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
     /** Of one node; each starts alone. */
     private static final double START_SECONDS = 5;
@@ -40,7 +41,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Members of each contestant, every one a process, 1 to 32 (default: ${DEFAULT-VALUE}).")
+            description = "Number of node processes per system, 1 to 32 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
@@ -48,7 +49,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = SecondsConverter.class,
-            description = "Between the last start and the idle time that is measured (default: ${DEFAULT-VALUE}).")
+            description = "Time to wait between the last start and the idle measurement (default: ${DEFAULT-VALUE}).")
     private Duration settling = Duration.ZERO;
 
     @Option(
@@ -56,19 +57,20 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
             paramLabel = "TIME",
             defaultValue = "15s",
             converter = SecondsConverter.class,
-            description = "How long idle members are measured (default: ${DEFAULT-VALUE}).")
+            description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
     private Duration window = Duration.ZERO;
 
     @Option(
             names = "--commands",
             paramLabel = "N",
             defaultValue = "5",
-            description = "How often 'banyan status' and curl ask a node, 1 to 20 (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Number of status requests by 'banyan status' and by curl, 1 to 20 (default: ${DEFAULT-VALUE}).")
     private int commands;
 
     @Option(
             names = "--threads",
-            description = "Also print which threads of an idle member are woken most often; --json always tells them.")
+            description = "Also list the threads of an idle node that wake up most often; --json always includes them.")
     private boolean threads;
 
     @Option(
@@ -76,7 +78,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "banyan,embedded,jgroups,pekko",
-            description = "Who takes part, in the order of their turns (default: ${DEFAULT-VALUE}).")
+            description = "Systems to measure, in this order (default: ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 
     NodeBenchCommand(Console console) {
@@ -143,7 +145,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
 
     private static List<String> commandLines(NodeReport report) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("one question to a node", "ms", "CPU ms"));
+        rows.add(List.of("status request", "ms", "CPU ms"));
         report.commands()
                 .forEach((name, cost) -> rows.add(
                         List.of(name, Format.decimal(cost.wallMillis(), 0), Format.decimal(cost.cpuMillis(), 0))));

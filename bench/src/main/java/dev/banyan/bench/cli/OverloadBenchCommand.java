@@ -21,11 +21,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "overload",
         description = {
-            "Floods a node whose children read fast, then slowly, then not at all, then fast again, and tells how much memory its"
-                    + " process takes.",
-            "The children are nodes of their own, in two processes; each is a member of the cluster, and two processors carry 40,"
-                    + " not 100 of them."
-        })
+            "Measure a publisher's memory use with slow subscribers.",
+            "Publishes as fast as possible through four phases, in which the children read fast, slowly, not"
+                    + " at all, and fast again. Reports the memory use of the publisher's process in each phase.",
+            "The children are full cluster members that share two processes. Two CPU cores can run about 40"
+                    + " of them, but not 100."
+        },
+        footer = {"banyan bench overload", "banyan bench overload --children 20 --heap 128m"})
 final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, OverloadReport> {
     /** Beyond a second for each child, until all have their place. */
     private static final double START_SECONDS = 10;
@@ -39,14 +41,14 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
             names = "--children",
             paramLabel = "N",
             defaultValue = "40",
-            description = "Children of the node, 1 to 500 (default: ${DEFAULT-VALUE}).")
+            description = "Number of children of the publisher, 1 to 500 (default: ${DEFAULT-VALUE}).")
     private int children;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "256m",
-            description = "Heap of its process, as in 256m or 1g (default: ${DEFAULT-VALUE}).")
+            description = "Maximum heap of the publisher's process, such as 256m or 1g (default: ${DEFAULT-VALUE}).")
     private String heap = "";
 
     @Option(
@@ -54,22 +56,21 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
             paramLabel = "BYTES",
             defaultValue = "1024",
             converter = MessageSizeConverter.class,
-            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
+            description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     @Option(
             names = "--policy",
             paramLabel = "POLICY",
             defaultValue = "demote",
-            description =
-                    "What becomes of subscribers that are too slow: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Policy for slow subscribers: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private SlowPolicy policy = SlowPolicy.DEMOTE;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "10",
-            description = "Of each of the four parts (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each of the four phases in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     OverloadBenchCommand(Console console) {
@@ -80,7 +81,7 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
     OverloadOptions options() {
         Matcher matcher = HEAP.matcher(heap);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("--heap must be as in 256m or 1g, was " + heap);
+            throw new IllegalArgumentException("--heap must be a size such as 256m or 1g, was " + heap);
         }
         int unit = "gG".contains(matcher.group(2)) ? MEGABYTES_PER_GIGABYTE : 1;
         return new OverloadOptions(
@@ -101,7 +102,7 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
     @Override
     List<String> table(OverloadReport report) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("children", "msg/s", "attached", "heap at most", "of it kept", "direct at most"));
+        rows.add(List.of("children", "msg/s", "attached", "max heap", "max live heap", "max direct"));
         for (OverloadReport.Phase phase : report.phases()) {
             rows.add(List.of(
                     phase.name(),
@@ -117,7 +118,7 @@ final class OverloadBenchCommand extends BenchmarkCommand<OverloadOptions, Overl
     @Override
     void judge(OverloadReport report) {
         if (!report.survived()) {
-            throw new CommandFailedException("the publisher's process ended: its memory did not suffice");
+            throw new CommandFailedException("the publisher's process ran out of memory");
         }
     }
 }

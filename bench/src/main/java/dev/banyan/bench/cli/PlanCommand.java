@@ -28,10 +28,16 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "plan",
         description = {
-            "Plans a forest with all delays known: several trees (stripes) that reach every member, each member with children in"
-                    + " one of them at most, and a backup parent for each edge. Delays are those between world cities by great"
-                    + " circle, or of a matrix of measured round trips (--rtt). The same options always print the same bytes.",
-            ""
+            "Plan a forest of stripes and print its quality.",
+            "Plans several trees (stripes) that each reach every member, with all delays known in advance. A"
+                    + " member has children in at most one stripe, and edges get a backup parent.",
+            "Delays are derived from the great-circle distances between cities, or read from a matrix of"
+                    + " measured round-trip times (--rtt). The output is deterministic."
+        },
+        footer = {
+            "banyan plan --members 200",
+            "# Replan after a tenth of the members have left",
+            "banyan plan --rtt sites.csv --leave 10%%"
         })
 final class PlanCommand implements Runnable {
     private static final int DEFAULT_MEMBERS = 100;
@@ -43,7 +49,7 @@ final class PlanCommand implements Runnable {
     @Option(
             names = "--members",
             paramLabel = "N",
-            description = "Members (default: 100; with --rtt as many as it has names), up to 5000.")
+            description = "Number of members, up to 5000 (default: 100; with --rtt: one per name in the matrix).")
     private @Nullable Integer members;
 
     @Mixin
@@ -52,17 +58,20 @@ final class PlanCommand implements Runnable {
     @Option(
             names = "--source",
             paramLabel = "NAME",
-            description = "Place of the source (default: the one whose mean round trip is the median).")
+            description = "Location of the source (default: the location with the median mean round-trip time).")
     private @Nullable String source;
 
-    @Option(names = "--stripes", paramLabel = "K", description = "Trees (default: " + ForestSettings.STRIPES + ").")
+    @Option(
+            names = "--stripes",
+            paramLabel = "K",
+            description = "Number of trees (default: " + ForestSettings.STRIPES + ").")
     private @Nullable Integer stripes;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Most children of a member over all stripes (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of children per member, over all stripes (default: ${DEFAULT-VALUE}).")
     private int limit;
 
     @Option(
@@ -70,17 +79,18 @@ final class PlanCommand implements Runnable {
             paramLabel = "PART",
             defaultValue = "0%",
             converter = Percent.class,
-            description = "Part of the members that leave after that, such as 10%%; the forest is planned anew.")
+            description = "Share of the members that then leave, such as 10%%; the forest is replanned without them.")
     private double leave;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "Decides who leaves, and places without --rtt (default: ${DEFAULT-VALUE}).")
+            description = "Random seed that selects the leaving members and, without --rtt, the locations"
+                    + " (default: ${DEFAULT-VALUE}).")
     private long seed;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the results as one JSON object.")
     private boolean json;
 
     @Spec
@@ -154,10 +164,10 @@ final class PlanCommand implements Runnable {
         List<String> lines = new ArrayList<>(List.of(
                 "members  " + f.members() + ", all reached in each of " + f.stripes() + " stripes",
                 "source   " + f.source(),
-                "children " + f.maxChildren() + " of " + f.limit() + " at most, in at most " + f.maxInteriorStripes()
-                        + " stripe per member",
+                "children at most " + f.maxChildren() + " per member (limit " + f.limit() + "), in at most "
+                        + f.maxInteriorStripes() + " stripe per member",
                 "compact  " + toCompactTree(f.meanDelayToCompactTree(), f.maxDelayToCompactTree(), f.limit()),
-                "backups  " + f.backups() + " of the edges below the first level have one"));
+                "backups  " + f.backups() + " of the edges below the first level have a backup parent"));
         for (int s = 0; s < f.perStripe().size(); s++) {
             ForestFigures.StripeFigures stripe = f.perStripe().get(s);
             lines.add("stripe " + s + " " + stripe.interior() + " members with children, depth " + stripe.depth()
@@ -170,14 +180,14 @@ final class PlanCommand implements Runnable {
                     + ")");
             lines.add("compact  "
                     + toCompactTree(after.meanDelayToCompactTree(), after.maxDelayToCompactTree(), f.limit())
-                    + ", after that");
+                    + ", after replanning");
         }
         return lines;
     }
 
     private static String toCompactTree(@Nullable BigDecimal mean, @Nullable BigDecimal max, int fanOut) {
         return mean == null
-                ? "not compared: there is no delay"
+                ? "not compared: all delays are zero"
                 : mean + " (mean), " + max + " (max) times the delay of a Compact Tree of fan-out " + fanOut;
     }
 }

@@ -19,11 +19,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "receive",
         description = {
-            "Measures the CPU seconds that a node takes per GB of a file that it receives, writes and passes on to one child, beside a"
-                    + " bare relay on the JDK's blocking channels that digests the file once and writes it, in turn.",
-            "Over loopback, into memory where the system has a file system there. cpuToNio is Banyan's over the bare one's in the"
-                    + " same round."
-        })
+            "Measure the CPU cost of receiving and relaying a file.",
+            "Measures the CPU seconds per GB that a node uses to receive a file, write it and forward it to"
+                    + " one child. The baseline is a plain relay on blocking NIO channels that hashes the file once and"
+                    + " writes it.",
+            "Traffic uses the loopback interface, and files are written to a memory file system if there is"
+                    + " one. In the JSON output, cpuToNio is Banyan's CPU time divided by the baseline's in the same"
+                    + " round."
+        },
+        footer = {"banyan bench receive", "banyan bench receive --size 256MiB --rounds 10"})
 final class ReceiveBenchCommand extends BenchmarkCommand<ReceiveOptions, ReceiveReport> {
     private static final int SHOWN_DIGITS = 2;
     private static final int CONTESTANTS = 2;
@@ -39,22 +43,22 @@ final class ReceiveBenchCommand extends BenchmarkCommand<ReceiveOptions, Receive
             paramLabel = "SIZE",
             defaultValue = "64MiB",
             converter = FileSizeConverter.class,
-            description = "Size of the file, in bytes or as in 1KiB, 64MiB, 2GiB (default: ${DEFAULT-VALUE}).")
+            description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
     private long sizeBytes;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "25",
-            description = "Turns of each that count, 1 to 100 (default: ${DEFAULT-VALUE}).")
+            description = "Measurements per system, 1 to 100 (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--warm-ups",
             paramLabel = "N",
             defaultValue = "100",
-            description =
-                    "Most turns before them that do not count, until compilers rest, 0 to 100 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
+                    + " settled (default: ${DEFAULT-VALUE}).")
     private int warmUpsMax;
 
     ReceiveBenchCommand(Console console) {
@@ -87,7 +91,7 @@ final class ReceiveBenchCommand extends BenchmarkCommand<ReceiveOptions, Receive
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
         lines.add(String.format(
                 Locale.ROOT,
-                "Banyan's relay takes %.2f times the CPU of the bare one (%s, %d rounds)",
+                "Banyan's relay uses %.2f times the CPU of the plain NIO relay (%s, %d rounds)",
                 report.cpuToNio().median(),
                 Format.bytes(report.fileBytes()),
                 report.rounds()));

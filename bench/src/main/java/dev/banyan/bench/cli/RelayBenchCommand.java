@@ -19,10 +19,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "relay",
         description = {
-            "Measures the CPU seconds that a relay takes per GB that comes to it: Banyan, a bare relay on the JDK's blocking"
-                    + " channels and a plain one on Netty, in turn.",
-            "cpuToNio is the median of Banyan's over the bare one's in the same round, in the worst combination."
-        })
+            "Measure the CPU cost of relaying messages.",
+            "Measures the CPU seconds per GB received of three relays in turn: Banyan, a plain relay on"
+                    + " blocking NIO channels (nio), and a plain relay on Netty (netty).",
+            "In the JSON output, cpuToNio is the median ratio of Banyan's CPU time to that of nio in the"
+                    + " same round, for the worst combination of message size and fan-out."
+        },
+        footer = {"banyan bench relay", "banyan bench relay --size 1KiB --fan-out 2,4"})
 final class RelayBenchCommand extends BenchmarkCommand<RelayOptions, RelayReport> {
     /** The time that a turn takes beyond its window. */
     private static final double TURN_SECONDS = 0.8;
@@ -37,22 +40,22 @@ final class RelayBenchCommand extends BenchmarkCommand<RelayOptions, RelayReport
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Turns of each contestant in each combination (default: ${DEFAULT-VALUE}).")
+            description = "Measurements per system and combination (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "2",
-            description = "Measured in each turn (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
-            description = "Who takes part, in the order of their turns (default: banyan,nio,netty; with --full"
-                    + " banyan-tls too: the same with encrypted links).")
+            description = "Systems to measure, in this order (default: banyan,nio,netty; --full adds banyan-tls,"
+                    + " which uses TLS links).")
     private List<String> contestants = List.of();
 
     @Option(
@@ -65,14 +68,14 @@ final class RelayBenchCommand extends BenchmarkCommand<RelayOptions, RelayReport
             paramLabel = "BYTES",
             split = ",",
             converter = MessageSizeConverter.class,
-            description = "Measure messages of these sizes, 16 to 1MiB, instead.")
+            description = "Message sizes to measure, 16 to 1MiB.")
     private List<Integer> sizes = List.of();
 
     @Option(
             names = "--fan-out",
             paramLabel = "N",
             split = ",",
-            description = "Measure these fan-outs, 1 to 16, instead; with --size all combinations.")
+            description = "Fan-outs to measure, 1 to 16; with --size, all combinations are measured.")
     private List<Integer> fanOuts = List.of();
 
     RelayBenchCommand(Console console) {
@@ -135,7 +138,7 @@ final class RelayBenchCommand extends BenchmarkCommand<RelayOptions, RelayReport
         if (report.cpuToNio() != null) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "Banyan's relay takes %.2f times the CPU of the bare one in the worst combination",
+                    "Banyan's relay uses %.2f times the CPU of the plain NIO relay in the worst combination",
                     report.cpuToNio()));
         }
         return lines;

@@ -18,10 +18,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Lets a node that others depend on die, freeze or lose its connections while messages flow, each node a process, and tells"
-                    + " what the others noticed: messages lost, repeated, reordered, receipts that were not true, the longest time"
-                    + " without a message."
-        })
+            "Measure message delivery while a relay fails.",
+            "Kills, freezes or disconnects an interior node while messages are being published. Each node is"
+                    + " a separate process. Reports lost, duplicated and reordered messages, false acknowledgements,"
+                    + " and the longest time without a message."
+        },
+        footer = {"banyan bench repair", "banyan bench repair --runs 10 --rate 5000"})
 final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairReport> {
     /** Until the tree stands and the compilers of its nodes rest. */
     private static final double START_SECONDS = 160;
@@ -32,28 +34,28 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
             names = "--fault",
             paramLabel = "FAULT",
             defaultValue = "kill",
-            description = "What happens to the node: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Fault to inject: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Fault fault = Fault.KILL;
 
     @Option(
             names = "--runs",
             paramLabel = "N",
             defaultValue = "4",
-            description = "How often, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+            description = "Number of faults, 1 to 1000 (default: ${DEFAULT-VALUE}).")
     private int runs;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "8",
-            description = "Nodes, the publisher's included, 4 to 64 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, including the publisher, 4 to 64 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--fan-out",
             paramLabel = "F",
             defaultValue = "2",
-            description = "Most children of a node, 1 to 16 (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of children per node, 1 to 16 (default: ${DEFAULT-VALUE}).")
     private int fanOut;
 
     @Option(
@@ -68,7 +70,7 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
             paramLabel = "BYTES",
             defaultValue = "1024",
             converter = MessageSizeConverter.class,
-            description = "Bytes of a message, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
+            description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
     RepairBenchCommand(Console console) {
@@ -98,12 +100,12 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
                 "orphans",
                 "published",
                 "lost",
-                "repeated",
+                "duplicated",
                 "reordered",
-                "receipts",
+                "acks",
                 "false",
                 "missing",
-                "noticed",
+                "detected",
                 "attached",
                 "stall"));
         for (RepairReport.Run run : report.runs()) {
@@ -123,9 +125,10 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
         }
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
-        lines.add("longest stall " + Format.millis(report.longestStallMillis().median()) + " in the median, "
-                + Format.millis(report.stallMillisOf9In10()) + " in 9 of 10 runs, "
-                + Format.millis(report.longestStallMillis().max()) + " at most");
+        lines.add("longest stall per run: "
+                + Format.millis(report.longestStallMillis().median()) + " (median), "
+                + Format.millis(report.stallMillisOf9In10()) + " (p90), "
+                + Format.millis(report.longestStallMillis().max()) + " (max)");
         return lines;
     }
 }

@@ -12,10 +12,9 @@ final class RttOption {
     @Option(
             names = "--rtt",
             paramLabel = "FILE",
-            description =
-                    "Take delays from this table, saved as CSV: a line of names, then a line of round trips in ms per"
-                            + " name. An empty value takes that of the other direction, else of the best way over one"
-                            + " other place.")
+            description = "Read delays from this CSV matrix: a header line of names, then one line of round-trip"
+                    + " times in ms per name. A missing value is taken from the opposite direction, or else"
+                    + " from the best path through one other location.")
     private @Nullable String file;
 
     private @Nullable LatencyMatrix matrix;
@@ -42,7 +41,7 @@ final class RttOption {
             return MatrixFile.read(Path.of(file));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "rtt must be a file with a matrix of round trips, was " + file + ": " + e.getMessage(), e);
+                    "rtt must be a file with a matrix of round-trip times, was " + file + ": " + e.getMessage(), e);
         }
     }
 }

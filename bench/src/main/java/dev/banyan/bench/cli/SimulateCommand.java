@@ -38,27 +38,31 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "simulate",
         description = {
-            "Runs the tree protocol with many members on a simulated network and prints what it measured. Delays are those"
-                    + " between world cities by great circle, between routers of a generated internet"
-                    + " (--topology), or of a matrix of measured round trips (--rtt). The same options always print the"
-                    + " same bytes.",
-            "",
-            "The source is the root; the others join in the first fifth of the time, 200 s at most. Figures:",
+            "Simulate the tree protocol with many members.",
+            "Runs the tree protocol on a simulated network and prints the results. Delays are derived from"
+                    + " the great-circle distances between cities or from a generated router topology (--topology), or"
+                    + " read from a matrix of measured round-trip times (--rtt). The output is deterministic.",
+            "The source is the root. The other members join during the first fifth of the run, within at"
+                    + " most 200 s. The metrics are:",
             "  stretch   delay from the root along the tree / direct delay, at the end",
-            "  compact   delay from the source along the tree / that of a Compact Tree,",
+            "  compact   delay from the source along the tree / delay in a Compact Tree",
             "            planned with all delays known; up to 5000 members",
-            "  stress    copies of a packet on a physical link with --topology transit-stub,",
-            "            else copies that a relaying member sends",
-            "  control   bytes of all messages sent, per member and virtual second until faults",
-            "  peers     others that a member knows by its protocol, and in any way, at the end",
-            "  join      from a member's start until its first parent link is open",
-            "  changes   other parents that a member took after its first",
-            "  predict   error of the round trips that coordinates predict, as a part of them",
-            "  plain     the same with the forwarding of NICE's paper, over the same clusters",
-            "  mesh      with narada, the forwarding of its paper over the same mesh, of all sources",
-            "  delivery  part of the members that get a packet forwarded once, without replay",
-            "  recovery  from a parent's end until its child has another",
-            ""
+            "  stress    copies of a packet per physical link (--topology transit-stub),",
+            "            otherwise copies sent per relaying member",
+            "  control   bytes sent per member and virtual second, before any faults",
+            "  peers     members known to the protocol, and in total, at the end",
+            "  join      time from a member's start until its first parent link is open",
+            "  changes   parent changes per member after the first attachment",
+            "  predict   relative error of round-trip times predicted from coordinates",
+            "  plain     results of NICE's published forwarding over the same clusters",
+            "  mesh      results of Narada's published forwarding, over all sources",
+            "  delivery  fraction of the members that receive a packet without replay",
+            "  recovery  time from a parent's failure until its child has a new parent"
+        },
+        footer = {
+            "banyan simulate --members 1000",
+            "# Compare the protocols at several sizes and plot the results",
+            "banyan simulate --sweep 8..512 --html report.html"
         })
 final class SimulateCommand implements Runnable {
     /** Where members can be without a file. */
@@ -100,17 +104,16 @@ final class SimulateCommand implements Runnable {
             paramLabel = "NAME",
             converter = ProtocolConverter.class,
             completionCandidates = ProtocolConverter.Names.class,
-            description =
-                    "Who says which members are near: ${COMPLETION-CANDIDATES} (default: nice; with --sweep nice and,"
-                            + " up to 128 members, narada).")
+            description = "Protocol that finds nearby members: ${COMPLETION-CANDIDATES} (default: nice; with"
+                    + " --sweep: nice and, up to 128 members, narada).")
     private @Nullable BuilderProtocol protocol;
 
     @Option(
             names = "--members",
             paramLabel = "N",
-            description =
-                    "Members (default: 100; with --rtt as many as it has names). Fewer than names are the first of"
-                            + " them; more share places and have access delays (log-normal, median 4 ms of a round trip).")
+            description = "Number of members (default: 100; with --rtt: one per name in the matrix). Fewer"
+                    + " members use the first names; more members share locations and get an access delay"
+                    + " (log-normal, median round trip 4 ms).")
     private @Nullable Integer members;
 
     @Mixin
@@ -119,51 +122,51 @@ final class SimulateCommand implements Runnable {
     @Option(
             names = "--source",
             paramLabel = "NAME",
-            description =
-                    "Place of the source (default: that of member 0; with --rtt the one whose mean round trip is the"
-                            + " median).")
+            description = "Location of the source (default: that of member 0; with --rtt: the location with the"
+                    + " median mean round-trip time).")
     private @Nullable String source;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "Decides all chance (default: ${DEFAULT-VALUE}).")
+            description = "Random seed (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
             names = "--fan-out",
             paramLabel = "N",
             defaultValue = "4",
-            description = "Most children of a member (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of children per member (default: ${DEFAULT-VALUE}).")
     private int fanOut;
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Virtual time, without that of faults and after, such as 90s or 20m (default: 1000s).")
+            description = "Virtual time before any faults start, such as 90s or 20m (default: 1000s).")
     private @Nullable Duration duration;
 
     @Option(
             names = "--heartbeat",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Mean time between two heart-beats of a member in NICE, or between two refreshes in Narada,"
-                    + " 100ms to 60s (default: 1s in NICE, 5s in Narada).")
+            description = "Mean interval between heartbeats in NICE or refreshes in Narada, 100ms to 60s"
+                    + " (default: 1s in NICE, 5s in Narada).")
     private @Nullable Duration heartbeat;
 
     @Option(
             names = "--topology",
             paramLabel = "NAME",
             defaultValue = "cities",
-            description = "Where members are: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}); not with --rtt.")
+            description = "Network topology: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). Cannot be"
+                    + " combined with --rtt.")
     private TopologyKind topology = TopologyKind.CITIES;
 
     @Option(
             names = "--routers",
             paramLabel = "N",
-            description = "Routers of --topology transit-stub, 100 to 100000 (default: 10000).")
+            description = "Number of routers for --topology transit-stub, 100 to 100000 (default: 10000).")
     private @Nullable Integer routers;
 
     @Option(
@@ -171,10 +174,11 @@ final class SimulateCommand implements Runnable {
             paramLabel = "NAME",
             defaultValue = "none",
             description = {
-                "What befalls the group after --duration: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
-                "churn: five rounds, 100 s apart, in which 16 members fall silent within 10 s (default: 128 members,"
-                        + " heart-beat 5s). crash-N: N %% die at once. join-storm: all join within 10 s (default: 10000"
-                        + " members, duration 60s). partition: half cannot reach the rest for 60 s."
+                "Fault scenario to run after --duration: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
+                "churn: five rounds, 100 s apart, in each of which 16 members stop responding within 10 s"
+                        + " (default: 128 members, heartbeat 5s). crash-N: N %% of the members crash at once."
+                        + " join-storm: all members join within 10 s (default: 10000 members, duration 60s)."
+                        + " partition: half of the members cannot reach the others for 60 s."
             })
     private Scenario scenario = Scenario.NONE;
 
@@ -182,28 +186,29 @@ final class SimulateCommand implements Runnable {
             names = "--sweep",
             paramLabel = "N..M",
             converter = SweepConverter.class,
-            description =
-                    "Run with N members, twice as many, and so on up to M, with each protocol; not with --members.")
+            description = "Run each protocol with N members, doubling the number up to M. Cannot be combined"
+                    + " with --members.")
     private SweepConverter.@Nullable Sweep sweep;
 
-    @Option(names = "--csv", description = "Print a table of the figures in CSV, one line per run; not with --json.")
+    @Option(
+            names = "--csv",
+            description = "Print the results as CSV, one line per run. Cannot be combined with --json.")
     private boolean csv;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "Also write a page with plots and all figures to this file.")
+            description = "Also write an HTML report with plots and all results to this file.")
     private @Nullable Path html;
 
     @Option(
             names = "--compare",
             paramLabel = "FILE",
-            description =
-                    "Also print what changed since this file was written with --json (to stderr with --json and --csv)."
-                            + " A change is no failure.")
+            description = "Also print the differences from this earlier --json output (to stderr with --json or"
+                    + " --csv). Differences do not affect the exit code.")
     private @Nullable Path compare;
 
-    @Option(names = "--json", description = "Print one JSON object.")
+    @Option(names = "--json", description = "Print the results as one JSON object.")
     private boolean json;
 
     @Spec
@@ -236,16 +241,16 @@ final class SimulateCommand implements Runnable {
 
     private void requireSense() {
         if (rtt.file().isPresent() && topology != TopologyKind.CITIES) {
-            throw wrongUsage("--topology and --rtt exclude each other: a matrix is a topology; leave one out");
+            throw wrongUsage("--topology and --rtt cannot be combined; omit one of them");
         }
         if (routers != null && topology != TopologyKind.TRANSIT_STUB) {
-            throw wrongUsage("--routers is for --topology transit-stub; leave it out or add that");
+            throw wrongUsage("--routers requires --topology transit-stub");
         }
         if (sweep != null && members != null) {
-            throw wrongUsage("--sweep and --members exclude each other; leave one out");
+            throw wrongUsage("--sweep and --members cannot be combined; omit one of them");
         }
         if (json && csv) {
-            throw wrongUsage("--json and --csv exclude each other; leave one out");
+            throw wrongUsage("--json and --csv cannot be combined; omit one of them");
         }
     }
 
@@ -267,7 +272,7 @@ final class SimulateCommand implements Runnable {
     private SimulationRun simulate(SimulationPlan plan) {
         TreeScenario tree = scenario(plan);
         long begun = System.nanoTime();
-        String which = plan.members() + " members by " + plan.protocol().settingName();
+        String which = plan.members() + " members with " + plan.protocol().settingName();
         String task = sweep == null ? "simulating" : "simulating " + which;
         SimulationRun run;
         try (Progress progress = console.virtualProgress(task, plan.endSeconds())) {
@@ -278,7 +283,7 @@ final class SimulateCommand implements Runnable {
             throw new CommandFailedException(
                     plan.members() + " members do not fit into the heap of "
                             + (Runtime.getRuntime().maxMemory() >> MEBI_SHIFT)
-                            + " MiB: simulate fewer (--members), or set a larger one (BANYAN_JAVA_OPTS=-Xmx12g)",
+                            + " MiB; simulate fewer (--members) or raise the heap (BANYAN_JAVA_OPTS=-Xmx12g)",
                     e);
         }
         String what = sweep == null ? "simulated" : which + " simulated";
@@ -365,12 +370,12 @@ final class SimulateCommand implements Runnable {
             Files.writeString(file, page);
         } catch (IOException e) {
             throw new CommandFailedException(
-                    "cannot write the page to " + file + ": " + reason(e) + "; give another file with --html", e);
+                    "cannot write the report to " + file + ": " + reason(e) + "; specify another file with --html", e);
         }
     }
 
     private static String reason(Exception e) {
-        return e instanceof NoSuchFileException ? "there is no such file or directory" : String.valueOf(e.getMessage());
+        return e instanceof NoSuchFileException ? "no such file or directory" : String.valueOf(e.getMessage());
     }
 
     private Optional<LatencyMatrix> matrix() {

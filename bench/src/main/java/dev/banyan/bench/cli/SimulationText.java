@@ -21,21 +21,22 @@ final class SimulationText {
                 "protocol " + f.protocol() + ", seed " + f.seed() + ", " + f.virtualSeconds() + " virtual seconds",
                 "members  " + f.joined() + " of " + f.members() + " joined",
                 "source   " + f.source(),
-                "fan-out  " + f.maxFanOut() + " of " + f.fanOut() + " at most",
+                "fan-out  at most " + f.maxFanOut() + " (limit " + f.fanOut() + ")",
                 "stretch  " + f.stretchP50() + " (p50), " + f.stretchP90() + " (p90), " + f.stretchMax() + " (max)",
                 "compact  " + toCompactTree(f),
                 "stress   " + f.stressMean() + " (mean), " + f.stressMax() + " (max) copies per " + stressed(f),
                 "copies   " + f.outDegreeMean() + " (mean), " + f.outDegreeMax() + " (max) sent by a relaying member",
                 "control  " + f.controlBytesPerMemberPerSecond() + " bytes per member and second (mean), "
                         + f.controlBytesPerSecondP99() + " (p99), " + f.controlBytesPerSecondMax() + " (max)",
-                "peers    " + f.peersKnownP99() + " known by the protocol, " + f.peersRememberedP99()
-                        + " in any way (p99)",
+                "peers    " + f.peersKnownP99() + " known to the protocol, " + f.peersRememberedP99()
+                        + " in total (p99)",
                 "join     " + f.joinMillisP50() + " ms (p50), " + f.joinMillisP99() + " ms (p99)",
-                "changes  " + f.parentChangesPerMember() + " of parent per member (mean)",
-                "predict  round trips by coordinates, wrong by " + f.coordinateErrorP50() + " of them (p50)",
+                "changes  " + f.parentChangesPerMember() + " parent changes per member (mean)",
+                "predict  " + f.coordinateErrorP50()
+                        + " relative error of round-trip times predicted from coordinates (p50)",
                 "settled  "
                         + (f.secondsToFinalQuality() == null
-                                ? "not by the end"
+                                ? "not before the end of the run"
                                 : f.secondsToFinalQuality() + " s after the joins (95 % of the final quality)")));
         if (f.plainNice() != null) {
             lines.add(plainNice(f.plainNice()));
@@ -50,7 +51,8 @@ final class SimulationText {
                             : ", plain NICE " + f.plainNice().pathHopsMean()));
         }
         if (f.filledPairs() > 0) {
-            lines.add("filled   " + f.filledPairs() + " pairs had no round trip and took that over one other place");
+            lines.add("filled   " + f.filledPairs()
+                    + " pairs had no round-trip time and use the best path through one other location");
         }
         if (f.faults() != null) {
             lines.addAll(faults(f.scenario(), f.faults()));
@@ -65,11 +67,11 @@ final class SimulationText {
     private static List<String> mesh(MeshFigures mesh, String stressed) {
         return List.of(
                 "mesh     " + mesh.degreeMean() + " (mean), " + mesh.degreeMax()
-                        + " (max) links of a member; all sources reach " + mesh.pairsReached() + " of the pairs",
+                        + " (max) links per member; all sources reach " + mesh.pairsReached() + " of the pairs",
                 "         stretch " + mesh.rdpP50() + " (p50), " + mesh.rdpP90() + " (p90), " + mesh.rdpMax()
                         + " (max) along the tree of each source",
-                "         stress " + mesh.stressMean() + " (mean), " + mesh.stressMax() + " (max, a source's max "
-                        + mesh.stressMaxMean() + " in the mean) copies per " + stressed);
+                "         stress " + mesh.stressMean() + " (mean), " + mesh.stressMax()
+                        + " (max; mean of the sources' maxima " + mesh.stressMaxMean() + ") copies per " + stressed);
     }
 
     private static String plainNice(PathFigures plain) {
@@ -80,8 +82,8 @@ final class SimulationText {
 
     private static List<String> faults(String scenario, FaultFigures f) {
         return List.of(
-                "faults   " + scenario + ": " + f.ended() + " members ended",
-                "delivery " + f.deliveryMeanInFaults() + " of the members got a packet during faults (mean), "
+                "faults   " + scenario + ": " + f.ended() + " members stopped",
+                "delivery " + f.deliveryMeanInFaults() + " of the members received a packet during faults (mean), "
                         + f.deliveryMin() + " (min); " + f.deliveryMinInCalm() + " (min) from 30 s after them",
                 "full     delivery " + f.secondsToFullDelivery() + " s after the last faults",
                 "orphans  " + f.orphans() + ", " + f.orphansLeft() + " without a parent at the end; recovery "
@@ -97,7 +99,7 @@ final class SimulationText {
         }
         return f.members() > SimulationPlan.COMPACT_TREE_MEMBERS_MAX
                 ? "not compared: more than " + SimulationPlan.COMPACT_TREE_MEMBERS_MAX + " members"
-                : "not compared: a member is not in the source's tree, or there is no delay";
+                : "not compared: a member is not in the source's tree, or all delays are zero";
     }
 
     /** The table of a sweep: ours and the forwarding of the protocol's paper side by side. */
@@ -120,7 +122,7 @@ final class SimulationText {
                         "B/s")));
         runs.forEach(run -> lines.add(row(run)));
         if (runs.stream().anyMatch(run -> run.mesh() != null)) {
-            lines.add("plain: the forwarding of the protocol's paper; with narada that of all sources");
+            lines.add("plain: forwarding as in the protocol's paper; for narada, over all sources");
         }
         return lines;
     }

@@ -61,11 +61,11 @@ final class Copies {
     private static String faultOf(Path copy, String expected) {
         try {
             String actual = sha256(copy);
-            return actual.equals(expected) ? "" : "has other bytes: SHA-256 " + actual + " instead of " + expected;
+            return actual.equals(expected) ? "" : "has a corrupt copy: SHA-256 " + actual + " instead of " + expected;
         } catch (NoSuchFileException e) {
-            return "has no file";
+            return "did not receive the file";
         } catch (IOException e) {
-            return "has a file that cannot be read (" + e + ")";
+            return "has an unreadable copy (" + e + ")";
         }
     }
 

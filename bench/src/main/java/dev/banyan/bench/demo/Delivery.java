@@ -72,8 +72,8 @@ final class Delivery {
             killing.shutdown();
         }
         if (kills.remaining() > 0 && problems.isEmpty()) {
-            screen.note("the file had arrived before " + Format.count(kills.remaining(), "kill", "kills")
-                    + " could happen; send a larger one with --file");
+            screen.note("the transfer finished before " + Format.count(kills.remaining(), "kill", "kills")
+                    + " could happen; send a larger file with --file");
         }
         Optional<TransferResult> result = resultOf(transfer);
         return new Outcome(
@@ -102,9 +102,9 @@ final class Delivery {
             if (known.size() == receivers.size() && known.stream().allMatch(Delivery::ended)) {
                 return now;
             }
-            if (wait.over(
-                    List.<Object>of(fraction, complete), "without the whole file", without(transfer, receivers))) {
-                problems.add(complete + " of " + receivers.size() + " receivers have the file; " + wait.reason());
+            if (wait.over(List.<Object>of(fraction, complete), "receiving the file", without(transfer, receivers))) {
+                problems.add("only " + complete + " of " + receivers.size() + " recipients received the file; "
+                        + wait.reason());
                 return now;
             }
             if (kills.due(fraction)) {
@@ -142,8 +142,7 @@ final class Delivery {
             List<String> children =
                     tree.childrenOf(victim.name()).stream().map(DemoNode::city).toList();
             screen.tell(
-                    Screen.Tone.BAD,
-                    Format.percent(fraction) + ": " + victim.city() + " is killed" + whoseParent(children));
+                    Screen.Tone.BAD, Format.percent(fraction) + ": killing " + victim.city() + whoseParent(children));
             victim.markKilled();
             killed.add(victim);
             journal.died(victim.name(), Instant.now());
@@ -152,7 +151,7 @@ final class Delivery {
     }
 
     private static String whoseParent(List<String> children) {
-        return children.isEmpty() ? "; it has no children" : ", parent of " + String.join(", ", children);
+        return children.isEmpty() ? ", a leaf" : ", parent of " + String.join(", ", children);
     }
 
     private Optional<TransferResult> resultOf(Transfer transfer) {
@@ -160,7 +159,7 @@ final class Delivery {
         Waits.Wait wait = waits.begin();
         while (!end.isDone()) {
             if (wait.over(transfer.progressNow())) {
-                problems.add("the source has not learnt how the transfer ended: " + transfer.progressNow() + "; "
+                problems.add("the source did not learn the result of the transfer: " + transfer.progressNow() + "; "
                         + wait.reason());
                 return Optional.empty();
             }
@@ -183,7 +182,7 @@ final class Delivery {
                         + member.outcome().name().toLowerCase(Locale.ROOT)
                         + (member.detail().isEmpty() ? "" : " (" + member.detail() + ")"))
                 .collect(Collectors.joining(", "));
-        return result.verified() + " of " + result.members().size() + " verified"
+        return result.verified() + " of " + result.members().size() + " recipients verified the file"
                 + (missing.isEmpty() ? "" : "; " + missing);
     }
 

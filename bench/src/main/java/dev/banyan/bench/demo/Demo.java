@@ -106,26 +106,25 @@ public final class Demo {
         Formation formation = new Formation(journal, calm, waits);
         formation.awaitWholeTree(nodes);
         nodes.forEach(node -> node.group().tree().thenAccept(journal::standing));
-        showTree("The tree; round trips to the parent as measured, over emulated delays:", nodes);
+        showTree("Tree, with the measured round-trip time to each parent:", nodes);
         String digest = join(sha256);
         KillPlan kills = new KillPlan(options.kills(), options.seed());
         Delivery.Outcome delivery = new Delivery(nodes, kills, journal, screen, waits).run(file, fileBytes);
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         List<String> unrepaired = formation.awaitRepair(survivors);
-        showTree("The tree at the end:", survivors);
+        showTree("Tree after the transfer:", survivors);
         DemoOutcome outcome =
                 new Verdict(options, nodes, journal, screen).give(delivery, unrepaired, file, fileBytes, digest);
         if (options.keep()) {
-            screen.note("the copies are in " + workspace.root());
+            screen.note("the received copies are in " + workspace.root());
         }
         return outcome;
     }
 
     private void introduce(Path file, long fileBytes, Place source) {
-        screen.tell(options.nodes()
-                + " nodes in one JVM, in as many cities of the world; delays by great circle and uplinks of "
-                + NodeSettings.UPLINK_BITS_PER_SECOND / 1_000_000 + " Mbit/s are emulated");
-        screen.tell(source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all others");
+        screen.tell("Starting " + options.nodes() + " nodes in this JVM, each in a different city. Network delays and "
+                + NodeSettings.UPLINK_BITS_PER_SECOND / 1_000_000 + " Mbit/s uplinks are emulated.");
+        screen.tell(source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
     }
 
     private static void follow(DemoNode node, Journal journal, Materializer materializer) {
@@ -153,8 +152,8 @@ public final class Demo {
 
     private Path fileToSend(Workspace workspace) {
         return options.file().or(Demo::modulesOfThisJava).orElseGet(() -> {
-            screen.note("this Java has no lib/modules; sending " + Format.bytes(GENERATED_BYTES)
-                    + " of random bytes instead");
+            screen.note("this JDK has no lib/modules; sending " + Format.bytes(GENERATED_BYTES)
+                    + " of random data instead");
             return workspace.generate(GENERATED_BYTES, options.seed());
         });
     }
@@ -167,14 +166,15 @@ public final class Demo {
     private static long sizeOf(Path file) {
         try {
             if (!Files.isRegularFile(file)) {
-                throw new DemoException("cannot send " + file + ": it is not a file; name another with --file");
+                throw new DemoException("cannot send " + file + ": not a regular file; specify another with --file");
             }
             if (!Files.isReadable(file)) {
-                throw new DemoException("cannot send " + file + ": it cannot be read; name another with --file");
+                throw new DemoException(
+                        "cannot send " + file + ": the file is not readable; specify another with --file");
             }
             return Files.size(file);
         } catch (IOException e) {
-            throw new DemoException("cannot send " + file + " (" + e + "); name another with --file", e);
+            throw new DemoException("cannot send " + file + " (" + e + "); specify another with --file", e);
         }
     }
 
@@ -182,7 +182,7 @@ public final class Demo {
         try {
             return Copies.sha256(file);
         } catch (IOException e) {
-            throw new DemoException("cannot read " + file + " (" + e + "); name another with --file", e);
+            throw new DemoException("cannot read " + file + " (" + e + "); specify another with --file", e);
         }
     }
 

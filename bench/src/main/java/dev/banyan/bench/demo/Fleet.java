@@ -70,7 +70,7 @@ final class Fleet implements AutoCloseable {
         }
         awaitAll(starts, "start", "not started", waits);
         screen.tell(places.size() + " nodes started");
-        awaitAll(nodes, "join", "without a place in the tree", waits);
+        awaitAll(nodes, "join", "not attached to the tree", waits);
         return nodes.values().stream().map(CompletableFuture::join).toList();
     }
 
@@ -78,7 +78,7 @@ final class Fleet implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     if (closed) {
-                        throw new DemoException("the demo is over");
+                        throw new DemoException("the demo has ended");
                     }
                     Overlay overlay = starter.apply(settings);
                     if (!register(overlay)) {

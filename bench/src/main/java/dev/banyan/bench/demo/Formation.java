@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Waits until the tree is whole: before the transfer, and again after nodes were killed. */
 final class Formation {
-    private static final String LACKING = "without a place in the tree";
+    private static final String LACKING = "not attached to the tree";
 
     /** The whole tree counts as formed after this time per node, if there is always somebody who finds a better parent. */
     private static final Duration CALM_TIME_PER_NODE = Duration.ofMillis(125);
@@ -52,7 +52,7 @@ final class Formation {
         Waits.Wait wait = waits.begin();
         for (List<String> adrift = adrift(survivors); !adrift.isEmpty(); adrift = adrift(survivors)) {
             if (wait.over(List.<Object>of(adrift, journal.changes()), LACKING, adrift)) {
-                return List.of(wait.failure(LACKING + " after the transfer,", adrift));
+                return List.of(wait.failure(LACKING + " at the end of the transfer,", adrift));
             }
             wait.pause(LOOK_EVERY);
         }

@@ -148,12 +148,12 @@ final class Journal {
         String loss = cityOf(node) + " lost its parent"
                 + former.map(parent -> " " + cityOf(parent)).orElse("");
         if (changed.to().isPresent() && changed.to().equals(changed.from())) {
-            return loss + "; it is heard again";
+            return loss + "; the connection recovered";
         }
         String gain = changed.to()
                 .map(parent -> "re-attached to " + cityOf(parent)
-                        + (since.isZero() ? " without a gap" : " after " + Format.millis(since)))
-                .orElse("is the root now");
+                        + (since.isZero() ? " without interruption" : " after " + Format.millis(since)))
+                .orElse("is now the root");
         return loss + "; " + gain;
     }
 

@@ -28,7 +28,8 @@ record Place(String node, City city) {
     static List<Place> choose(CityTable table, int count, long seed) {
         List<City> free = new ArrayList<>(table.cities());
         if (free.size() < count) {
-            throw new IllegalArgumentException(count + " places wanted, but the table has " + free.size() + " cities");
+            throw new IllegalArgumentException(
+                    count + " locations requested, but the table has only " + free.size() + " cities");
         }
         RandomGenerator random = new SplittableRandom(seed);
         List<Place> places = new ArrayList<>();

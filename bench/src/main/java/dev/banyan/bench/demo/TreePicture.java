@@ -27,7 +27,7 @@ final class TreePicture {
         List<String> apart =
                 drawing.missing(cities.keySet()).stream().map(cities::get).toList();
         if (!apart.isEmpty()) {
-            text.add("not under the source: " + String.join(", ", apart));
+            text.add("not connected to the source: " + String.join(", ", apart));
         }
         return text;
     }

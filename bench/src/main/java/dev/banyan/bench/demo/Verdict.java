@@ -64,9 +64,9 @@ final class Verdict {
 
     private static String reason(DemoNode node, String transfer) {
         return node.statusOf(transfer)
-                .map(s -> "; it says " + s.state() + " with " + Format.bytes(s.verifiedBytes())
+                .map(s -> "; it reports " + s.state() + " with " + Format.bytes(s.verifiedBytes())
                         + (s.detail().isEmpty() ? "" : ", " + s.detail()))
-                .orElse("; it has not heard of the transfer");
+                .orElse("; it does not know the transfer");
     }
 
     private DemoReport report(Delivery.Outcome delivery, List<DemoNode> survivors, int verified, long fileBytes) {
@@ -107,18 +107,19 @@ final class Verdict {
 
     private void tell(DemoReport report, Delivery.Outcome delivery, String sha256, List<String> problems) {
         delivery.result()
-                .ifPresent(result ->
-                        screen.tell(Screen.Tone.FAINT, "the source's own account: " + Delivery.account(result, nodes)));
+                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + Delivery.account(result, nodes)));
         screen.tell(Screen.Tone.FAINT, repairs(report));
         screen.tell(
                 Screen.Tone.FAINT,
-                "longest stall of a survivor " + report.longestStallMillis() + " ms; at most " + report.maxFanOut()
-                        + " of "
-                        + Format.count(report.fanOut(), "child", "children") + " at a node; delay along the tree "
-                        + Format.decimal(report.stretchP50(), 2) + " times the direct one (median; 90 %: "
-                        + Format.decimal(report.stretchP90(), 2) + ", emulated)");
+                "Longest stall of a survivor: " + report.longestStallMillis() + " ms; largest fan-out: "
+                        + report.maxFanOut() + " (limit " + report.fanOut() + ")");
+        screen.tell(
+                Screen.Tone.FAINT,
+                "Delay along the tree: " + Format.decimal(report.stretchP50(), 2) + " times the direct delay (median), "
+                        + Format.decimal(report.stretchP90(), 2) + " times (p90)");
         if (journal.missed() > 0) {
-            screen.note(journal.missed() + " events were missed: counts of orphans and re-attachments are too low");
+            screen.note(
+                    journal.missed() + " events were missed, so the counts of orphans and re-attachments are too low");
         }
         problems.forEach(problem -> screen.tell(Screen.Tone.BAD, problem));
         boolean good = problems.isEmpty() && report.verified() == report.survivors();
@@ -127,12 +128,12 @@ final class Verdict {
 
     private String repairs(DemoReport report) {
         if (report.killed() == 0 && report.orphans() == 0 && report.reattachments() == 0) {
-            return "no re-attachment: nobody was killed, and nobody lost its parent";
+            return "Repair: not needed; no node was killed or lost its parent";
         }
-        return Format.count(report.orphans(), "orphan", "orphans") + ", "
+        return "Repair: " + Format.count(report.orphans(), "orphan", "orphans") + ", "
                 + Format.count(report.reattachments(), "re-attachment", "re-attachments") + ", the slowest after "
                 + Format.millis(journal.slowestReattachment())
-                + (report.killed() == 0 ? ", although nobody was killed" : "");
+                + (report.killed() == 0 ? ", although no node was killed" : "");
     }
 
     private static String summary(DemoReport report, String sha256) {

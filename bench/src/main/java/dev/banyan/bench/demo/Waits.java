@@ -90,7 +90,7 @@ final class Waits {
                 toldNanos = lookedNanos;
                 double others = othersShare.getAsDouble();
                 screen.note("still " + lacking + ": " + someOf(nodes)
-                        + (others < MUCH ? "" : "; " + busy(others) + ", so all takes longer"));
+                        + (others < MUCH ? "" : "; " + busy(others) + ", which slows the demo down"));
             }
             return over;
         }
@@ -108,13 +108,13 @@ final class Waits {
             String load = others < MUCH ? "" : "; " + busy(others);
             if (deadline.passed()) {
                 boolean most = deadline.total().compareTo(DemoOptions.TIMEOUT_MAX) >= 0;
-                return "the demo's time of " + deadline.total().toSeconds() + " s (--timeout) is up" + load + "; use "
+                return "the demo timed out after " + deadline.total().toSeconds() + " s (--timeout)" + load + "; use "
                         + (most ? "" : "a longer --timeout, or ") + "fewer --nodes";
             }
-            return "nothing has moved for " + standstill.toSeconds() + " s" + load + "; "
+            return "no progress for " + standstill.toSeconds() + " s" + load + "; "
                     + (load.isEmpty()
-                            ? "use fewer --nodes, or look at the log with --log-level info"
-                            : "run the demo again when they have ended, or use fewer --nodes");
+                            ? "use fewer --nodes, or check the log with --log-level info"
+                            : "run the demo again when the machine is idle, or use fewer --nodes");
         }
 
         /**
@@ -134,7 +134,7 @@ final class Waits {
         }
 
         private String busy(double others) {
-            return "other programs take " + Format.percent(others) + " of this machine's processors";
+            return "other programs use " + Format.percent(others) + " of this machine's CPU";
         }
     }
 }

@@ -43,7 +43,7 @@ final class Workspace implements AutoCloseable {
                     Files.createTempDirectory(parent, "banyan-demo-").toRealPath(), keep);
         } catch (IOException e) {
             throw new DemoException(
-                    "cannot create a directory in " + parent + " (" + e + "); name another with --dir", e);
+                    "cannot create a directory in " + parent + " (" + e + "); specify another with --dir", e);
         }
     }
 
@@ -53,17 +53,18 @@ final class Workspace implements AutoCloseable {
             Files.createDirectories(parent);
             requireSpace(parent, copies, fileBytes, Files.getFileStore(parent).getUsableSpace());
         } catch (IOException e) {
-            throw new DemoException("cannot use the directory " + parent + " (" + e + "); name another with --dir", e);
+            throw new DemoException(
+                    "cannot use the directory " + parent + " (" + e + "); specify another with --dir", e);
         }
     }
 
     static void requireSpace(Path parent, int copies, long fileBytes, long freeBytes) {
         long neededBytes = saturatedAdd(saturatedMultiply(fileBytes, copies), MARGIN_BYTES);
         if (freeBytes < neededBytes) {
-            throw new DemoException(
-                    copies + " copies need " + Format.bytes(neededBytes) + ", but " + parent + " has only "
-                            + Format.bytes(freeBytes)
-                            + " free; free some, name another directory with --dir, or use fewer --nodes or a smaller --file");
+            throw new DemoException(copies + " copies need " + Format.bytes(neededBytes) + ", but " + parent
+                    + " has only " + Format.bytes(freeBytes)
+                    + " free; free up space, specify another directory with --dir, or use fewer --nodes or a"
+                    + " smaller --file");
         }
     }
 
@@ -91,7 +92,7 @@ final class Workspace implements AutoCloseable {
                 out.write(block, 0, (int) Math.min(WRITE_BYTES, bytes - written));
             }
         } catch (IOException e) {
-            throw new DemoException("cannot write " + file + " (" + e + "); name another directory with --dir", e);
+            throw new DemoException("cannot write " + file + " (" + e + "); specify another directory with --dir", e);
         }
         return file;
     }
@@ -110,7 +111,7 @@ final class Workspace implements AutoCloseable {
                 Files.walkFileTree(root, new Remover());
             } catch (IOException e) {
                 if (attempt == REMOVE_ATTEMPTS) {
-                    throw new DemoException("cannot remove " + root + " (" + e + "); remove it by hand", e);
+                    throw new DemoException("cannot remove " + root + " (" + e + "); remove it manually", e);
                 }
             }
         }

@@ -43,7 +43,7 @@ public enum Contestant {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label.equals(label))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--contestants must be of "
+                .orElseThrow(() -> new IllegalArgumentException("--contestants must be chosen from "
                         + Arrays.stream(values()).map(Contestant::label).collect(Collectors.joining(", ")) + ", was "
                         + label));
     }

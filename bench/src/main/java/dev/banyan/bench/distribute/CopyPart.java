@@ -62,7 +62,7 @@ public final class CopyPart implements Part {
             case "received" -> {
                 return Wire.object().put("atNanos", arrival.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
             }
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         }
         return Wire.object();
     }
@@ -83,7 +83,7 @@ public final class CopyPart implements Part {
                 LOG.info(
                         "received {}, SHA-256 {}",
                         path,
-                        digest == null ? "not asked for" : HEX.formatHex(digest.digest()));
+                        digest == null ? "no file was requested" : HEX.formatHex(digest.digest()));
                 expected.complete(System.nanoTime());
             }
         });

@@ -172,7 +172,7 @@ abstract class Crew {
         try {
             long differs = Files.mismatch(file, copy);
             if (differs >= 0) {
-                throw new BenchException(copy + " differs from the file sent at byte " + differs);
+                throw new BenchException(copy + " differs from the original at byte " + differs);
             }
         } catch (IOException e) {
             throw new BenchException("cannot compare " + copy + ": " + e, e);

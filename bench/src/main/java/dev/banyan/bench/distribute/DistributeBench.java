@@ -95,7 +95,7 @@ public final class DistributeBench {
         List<KillTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
             int done = done(Contestant.BANYAN) + options.runs();
-            String label = "banyan, kills " + options.killed();
+            String label = "banyan with " + options.killed() + " killed";
             if (run > 0) {
                 warmUp(crew, file, done, label);
             }

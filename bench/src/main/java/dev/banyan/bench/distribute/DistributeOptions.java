@@ -46,14 +46,14 @@ public record DistributeOptions(
         Bounds.requireBetween("--kill", 0, members - 1, killed);
         if (contestants.contains(Contestant.ARIA2) && !SwarmPart.isInstalled()) {
             throw new IllegalArgumentException(
-                    "--contestants names aria2, and there is no aria2c on the PATH: install it (Debian,"
-                            + " Ubuntu: apt-get install aria2) or leave it out");
+                    "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
+                            + " Ubuntu: apt-get install aria2) or omit it");
         }
         if (killed > 0 && !contestants.contains(Contestant.BANYAN)) {
-            throw new IllegalArgumentException("--kill needs banyan among the --contestants");
+            throw new IllegalArgumentException("--kill requires banyan in --contestants");
         }
         if (slowQuarter && members < QUARTER) {
-            throw new IllegalArgumentException("--slow-quarter needs --members of 4 at least, was " + members);
+            throw new IllegalArgumentException("--slow-quarter requires at least 4 --members, was " + members);
         }
         if (rate.bitsPerSecond() < RATE_MIN || rate.bitsPerSecond() > RATE_MAX) {
             throw new IllegalArgumentException("--rate must be 1mbit to 10gbit, was " + rate);
@@ -62,7 +62,7 @@ public record DistributeOptions(
             throw new IllegalArgumentException("--delay must be 0s to 1s, was " + delay.toMillis() + "ms");
         }
         if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name one at least, and each once");
+            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
         }
     }
 

@@ -65,8 +65,9 @@ final class GroupCrew extends Crew {
         long deadline = System.nanoTime() + TREE_TIME.toNanos();
         for (List<String> missing = missing(count); !missing.isEmpty(); missing = missing(count)) {
             if (System.nanoTime() > deadline) {
-                throw new BenchException("the tree does not become whole: its root lacks " + missing + " after "
-                        + TREE_TIME.toSeconds() + " s; " + missing.get(0) + " says " + viewOf(missing.get(0)));
+                throw new BenchException(
+                        "the tree is incomplete after " + TREE_TIME.toSeconds() + " s: the root does not list "
+                                + missing + "; " + missing.get(0) + " reports " + viewOf(missing.get(0)));
             }
             Pause.of(LOOK_EVERY);
         }
@@ -168,7 +169,7 @@ final class GroupCrew extends Crew {
                         / Math.max(1, status.path("lacking").asLong());
             }
             if (System.nanoTime() > deadline) {
-                throw new BenchException(hosts.get(host).name() + " does not get " + name + " after its restart");
+                throw new BenchException(hosts.get(host).name() + " did not receive " + name + " after its restart");
             }
             Pause.of(LOOK_EVERY);
         }

@@ -58,8 +58,8 @@ final class HostNetwork implements Hosts, AutoCloseable {
         } catch (BenchException e) {
             close();
             throw new BenchException(
-                    "cannot make a network of " + count + " hosts, which needs root, ip and tc with tbf"
-                            + (delay.isZero() ? "" : " and netem (without it use --delay 0s)") + ": " + e.getMessage(),
+                    "cannot create a network of " + count + " hosts, which requires root, ip and tc with tbf"
+                            + (delay.isZero() ? "" : " and netem (or use --delay 0s)") + ": " + e.getMessage(),
                     e);
         }
     }
@@ -132,9 +132,9 @@ final class HostNetwork implements Hosts, AutoCloseable {
                 }
             }
         } catch (JsonProcessingException e) {
-            throw new BenchException("tc prints no JSON: " + printed, e);
+            throw new BenchException("the output of tc is not JSON: " + printed, e);
         }
-        throw new BenchException("tc knows no root discipline: " + printed);
+        throw new BenchException("tc reports no root qdisc: " + printed);
     }
 
     private static void removeLeftOvers() {

@@ -66,7 +66,7 @@ public final class SwarmPart implements Part {
                 return Wire.object().put("atNanos", System.nanoTime());
             }
             case "stop" -> stop();
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         }
         return Wire.object();
     }
@@ -79,7 +79,7 @@ public final class SwarmPart implements Part {
         directory = file.resolveSibling("");
         run(torrent.toString(), List.of("--bt-seed-unverified=true"));
         if (!meeting.awaitFirst(SEED_SECONDS)) {
-            throw new IOException(COMMAND + " has not announced itself within " + SEED_SECONDS + " s: " + log());
+            throw new IOException(COMMAND + " did not contact the tracker within " + SEED_SECONDS + " s: " + log());
         }
         return Wire.object().put("torrent", torrent.toString());
     }
@@ -117,7 +117,7 @@ public final class SwarmPart implements Part {
         while (!Files.exists(directory.resolve(MARK))) {
             Process running = peer;
             if (running == null || !running.isAlive()) {
-                throw new IOException(COMMAND + " ended before it had the file: " + log());
+                throw new IOException(COMMAND + " exited before it had received the file: " + log());
             }
             Pause.of(LOOK_EVERY);
         }

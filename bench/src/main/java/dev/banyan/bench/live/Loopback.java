@@ -55,7 +55,7 @@ public final class Loopback {
                     try {
                         work.run();
                     } catch (IOException e) {
-                        LOG.warn("thread {} ends", name, e);
+                        LOG.warn("thread {} stopped", name, e);
                     }
                 },
                 name);

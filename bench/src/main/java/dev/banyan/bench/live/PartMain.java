@@ -75,7 +75,7 @@ public final class PartMain {
             Object details = order.order().equals(READING) ? Wire.object() : part.obey(order.order(), order.details());
             return answer(part, order, null, Wire.tree(details));
         } catch (Exception | LinkageError e) {
-            LOG.warn("order {} failed", order.order(), e);
+            LOG.warn("command {} failed", order.order(), e);
             return answer(part, order, problem(e), Wire.object());
         }
     }

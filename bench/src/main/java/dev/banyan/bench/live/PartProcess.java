@@ -1,5 +1,6 @@
 package dev.banyan.bench.live;
 
+import dev.banyan.tree.config.Durations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -107,7 +108,7 @@ public final class PartProcess {
         try {
             return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new BenchException(what + " took longer than " + patience.toSeconds() + " s", e);
+            throw new BenchException(what + " timed out after " + Durations.text(patience), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BenchException("interrupted", e);
@@ -149,7 +150,7 @@ public final class PartProcess {
     }
 
     private BenchException gone() {
-        return new BenchException(name + " has ended unexpectedly" + wordsOfLog());
+        return new BenchException(name + " exited unexpectedly" + wordsOfLog());
     }
 
     private String wordsOfLog() {
@@ -169,12 +170,13 @@ public final class PartProcess {
     static String telling(List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).contains(ERROR)) {
-                return "; its log says: " + joined(lines.subList(i, Math.min(lines.size(), i + LOG_LINES_SHOWN)));
+                return "; errors in its log: " + joined(lines.subList(i, Math.min(lines.size(), i + LOG_LINES_SHOWN)));
             }
         }
         return lines.isEmpty()
                 ? ""
-                : "; its log ends: " + joined(lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size()));
+                : "; end of its log: "
+                        + joined(lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size()));
     }
 
     private static String joined(List<String> lines) {
@@ -228,7 +230,7 @@ public final class PartProcess {
                     .map(thread -> String.valueOf(thread.getFileName()))
                     .forEach(command::add);
         } catch (IOException | UncheckedIOException e) {
-            throw new BenchException("cannot see the threads of " + name + ": " + e, e);
+            throw new BenchException("cannot list the threads of " + name + ": " + e, e);
         }
         Shell.run(command.toArray(String[]::new));
     }

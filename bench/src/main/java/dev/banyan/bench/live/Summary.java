@@ -20,7 +20,7 @@ public record Summary(double median, double min, double max, int runs) {
             throw new IllegalArgumentException("nothing was measured");
         }
         if (Arrays.stream(sorted).anyMatch(value -> !Double.isFinite(value))) {
-            throw new IllegalArgumentException("not a measurement: " + values);
+            throw new IllegalArgumentException("invalid measurements: " + values);
         }
         int middle = sorted.length / 2;
         double median = sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;

@@ -47,9 +47,9 @@ final class MeshInvariants {
         for (NodeId neighbour : view.neighbours()) {
             MeshView other = views.get(neighbour);
             if (other == null) {
-                found.add(view.self() + " has a link to " + neighbour + ", who is dead");
+                found.add(view.self() + " has a link to the dead member " + neighbour);
             } else if (!other.neighbours().contains(view.self())) {
-                found.add(view.self() + " takes " + neighbour + " for a neighbour, who does not");
+                found.add(view.self() + " lists " + neighbour + " as a neighbour, but not vice versa");
             }
         }
     }
@@ -70,6 +70,6 @@ final class MeshInvariants {
         }
         views.keySet().stream()
                 .filter(node -> !reached.contains(node))
-                .forEach(node -> found.add("no way leads from " + views.firstKey() + " to " + node));
+                .forEach(node -> found.add("no path from " + views.firstKey() + " to " + node));
     }
 }

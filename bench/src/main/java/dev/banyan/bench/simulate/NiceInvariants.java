@@ -61,9 +61,9 @@ final class NiceInvariants {
     private void checkAgreement(NodeId node, Roster roster) {
         Roster truth = led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
         if (truth == null) {
-            found.add(node + " follows one in layer " + roster.layer() + " who leads nothing there");
+            found.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
         } else if (!truth.members().equals(roster.members())) {
-            found.add(node + " and its leader disagree on who is in their cluster of layer " + roster.layer());
+            found.add(node + " and its leader disagree on the members of their cluster in layer " + roster.layer());
         }
     }
 
@@ -79,7 +79,7 @@ final class NiceInvariants {
             found.add(cluster + " has fewer than " + settings.k() + " members");
         }
         if (!clusters.keySet().containsAll(roster.members())) {
-            found.add(cluster + " holds the dead");
+            found.add(cluster + " contains dead members");
         }
         List<Roster> own = clusters.getOrDefault(leader, List.of());
         if (layer < top && own.stream().noneMatch(r -> r.layer() == layer + 1)) {

@@ -21,11 +21,11 @@ public final class SourceChoice {
         int member = places.indexOf(place);
         if (member < 0) {
             List<String> near = NearNames.of(places, place);
-            throw new IllegalArgumentException("source must be the place of one of the " + places.size()
-                    + " members, was '" + place + "'; "
-                    + (near.isEmpty()
-                            ? "no place has a name like it"
-                            : "names like it are '" + String.join("', '", near) + "'"));
+            throw new IllegalArgumentException(
+                    "source must be the location of one of the " + places.size() + " members, was '" + place + "'; "
+                            + (near.isEmpty()
+                                    ? "no location has a similar name"
+                                    : "similar names: '" + String.join("', '", near) + "'"));
         }
         return member;
     }

@@ -215,11 +215,11 @@ public final class TreeScenario {
         return switch (plan.protocol()) {
             case NICE -> {
                 NiceInvariants clusters = new NiceInvariants(settings.nice());
-                yield () -> first("NICE's clusters do not come to rest: ", clusters.remember(rosters()));
+                yield () -> first("NICE's clusters do not converge: ", clusters.remember(rosters()));
             }
             case NARADA -> {
                 MeshInvariants mesh = new MeshInvariants(settings.builder().narada());
-                yield () -> first("Narada's mesh does not come to rest: ", mesh.remember(meshes()));
+                yield () -> first("Narada's mesh does not converge: ", mesh.remember(meshes()));
             }
             case PLANNED -> Optional::empty;
         };

@@ -38,10 +38,9 @@ class DemoCommandTest {
     @Test
     void theStoryAndItsVerdictGoToStdoutAndTheProgressToStderr() {
         assertThat(run("--nodes", "6", "--kill", "1", "--fan-out", "2")).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).contains("is killed", "re-attached to", "└─ ", "5 of 5 survivors have the file");
+        assertThat(recorded.out()).contains(": killing ", "re-attached to", "└─ ", "5 of 5 survivors have the file");
         assertThat(recorded.err())
-                .containsPattern(
-                        "sending: [0-9]+ %, [0-9.]+ ([kMG]B|bytes)/s over all receivers, [0-9] of [0-9] complete");
+                .containsPattern("sending: [0-9]+ %, [0-9.]+ ([kMG]B|bytes)/s in total, [0-9] of [0-9] complete");
     }
 
     @Test
@@ -84,7 +83,7 @@ class DemoCommandTest {
                         .get("verified")
                         .asInt())
                 .isEqualTo(3);
-        assertThat(recorded.err()).containsPattern("banyan: the demo failed: .+ has other bytes");
+        assertThat(recorded.err()).containsPattern("banyan: the demo failed: .+ has a corrupt copy");
     }
 
     @Test

@@ -93,8 +93,8 @@ class PlanCommandTest {
                 .contains("in at most 1 stripe per member")
                 .contains("stripe 3 ")
                 .contains("leave    4 left; of the survivors' 140 edges ")
-                .contains("times the delay of a Compact Tree of fan-out 8, after that");
-        assertThat(run(ExitCode.OK, "--members", "1").out()).contains("not compared: there is no delay");
+                .contains("times the delay of a Compact Tree of fan-out 8, after replanning");
+        assertThat(run(ExitCode.OK, "--members", "1").out()).contains("not compared: all delays are zero");
     }
 
     @Test
@@ -109,7 +109,7 @@ class PlanCommandTest {
         assertThat(figures("--rtt", file, "--stripes", "2").get("source").textValue())
                 .isEqualTo("York");
         assertWrongUsage(
-                "--source must be the place of one of the 3 members, was 'york'; names like it are 'York'",
+                "--source must be the location of one of the 3 members, was 'york'; similar names: 'York'",
                 "--rtt",
                 file,
                 "--source",
@@ -122,10 +122,10 @@ class PlanCommandTest {
         "--leave, x%, is not a percentage",
         "--leave, 100%, --leave must be 0%..99%",
         "--limit, 0, --limit must be at least 1",
-        "--limit, 3, 'the source needs a child in each of 4 stripes, may have 3'",
+        "--limit, 3, 'the source needs a child in each of 4 stripes, but its child limit is 3'",
         "--stripes, 65, --stripes must be 1..64",
         "--members, 5001, --members must be 1..5000",
-        "--rtt, none.csv, was none.csv: there is no such file"
+        "--rtt, none.csv, was none.csv: no such file"
     })
     void aWrongValueIsWrongUsageAndSaysWhatWouldBeRight(String option, String value, String says) {
         assertWrongUsage(says, option, value);

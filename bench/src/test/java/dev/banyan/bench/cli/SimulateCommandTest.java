@@ -139,7 +139,7 @@ class SimulateCommandTest {
         assertThat(run("simulate", "--protocol", "narada", "--members", "12", "--duration", "60s")
                         .out())
                 .contains("protocol narada, seed 1")
-                .containsPattern("mesh     [0-9.]+ \\(mean\\), [3-6] \\(max\\) links of a member")
+                .containsPattern("mesh     [0-9.]+ \\(mean\\), [3-6] \\(max\\) links per member")
                 .doesNotContain("NICE");
     }
 
@@ -248,7 +248,7 @@ class SimulateCommandTest {
 
         String text = Files.readString(page);
         assertThat(text)
-                .contains("Banyan by nice", "forwarding of nice")
+                .contains("Banyan with nice", "forwarding of nice")
                 .contains("<svg ", "Stretch", "Convergence", "virtual time (s)", "prefers-color-scheme: dark")
                 .contains("<td>10</td>")
                 .doesNotContain("http", "<script", "<link");
@@ -264,28 +264,26 @@ class SimulateCommandTest {
 
         assertThat(run("simulate", "--members", "12", "--duration", "30s", "--compare", earlier.toString())
                         .out())
-                .contains("12 members by nice: 0 figures differ");
+                .contains("12 members with nice: 0 metrics differ");
         assertThat(run("simulate", "--members", "12", "--duration", "40s", "--compare", earlier.toString())
                         .out())
                 .contains("virtualSeconds  30 -> 40  (+33.3 %)");
         assertThat(run("simulate", "--members", "11", "--duration", "30s", "--compare", earlier.toString())
                         .out())
-                .contains("11 members by nice: no earlier run of so many");
+                .contains("11 members with nice: no earlier run with this size");
         assertThat(run("simulate", "--sweep", "12..12", "--duration", "30s", "--compare", earlier.toString())
                         .out())
-                .contains("12 members by nice: 0 figures differ", "12 members by narada: no earlier run");
+                .contains("12 members with nice: 0 metrics differ", "12 members with narada: no earlier run");
     }
 
     @Test
     void whatDoesNotGoTogetherIsWrongUsage() {
-        assertWrongUsage("--sweep and --members exclude each other", "--sweep", "8..16", "--members", "8");
-        assertWrongUsage("--json and --csv exclude each other", "--json", "--csv");
-        assertWrongUsage("--routers is for --topology transit-stub", "--routers", "500");
-        assertWrongUsage("--topology and --rtt exclude each other", "--topology", "transit-stub", "--rtt", "x");
+        assertWrongUsage("--sweep and --members cannot be combined", "--sweep", "8..16", "--members", "8");
+        assertWrongUsage("--json and --csv cannot be combined", "--json", "--csv");
+        assertWrongUsage("--routers requires --topology transit-stub", "--routers", "500");
+        assertWrongUsage("--topology and --rtt cannot be combined", "--topology", "transit-stub", "--rtt", "x");
         assertWrongUsage(
-                "--compare must be a file written with --json, was none.json: there is no such file",
-                "--compare",
-                "none.json");
+                "--compare must be a file written with --json, was none.json: no such file", "--compare", "none.json");
     }
 
     @Test
@@ -336,7 +334,7 @@ class SimulateCommandTest {
                         .out())
                 .contains("source   b" + System.lineSeparator())
                 .contains("compact  1.000 (mean), 1.000 (max) times the delay of a Compact Tree")
-                .contains("filled   1 pairs had no round trip");
+                .contains("filled   1 pairs had no round-trip time");
     }
 
     @Test
@@ -351,12 +349,12 @@ class SimulateCommandTest {
     void aNameThatNoMemberHasIsWrongUsageAndNamesThoseNear() throws Exception {
         String file = matrix("New York,York,Rome", "0,40,10", "40,0,30", "10,30,0");
         assertWrongUsage(
-                "--source must be the place of one of the 3 members, was 'new yorc'; names like it are 'New York', 'York'",
+                "--source must be the location of one of the 3 members, was 'new yorc'; similar names: 'New York', 'York'",
                 "--rtt",
                 file,
                 "--source",
                 "new yorc");
-        assertWrongUsage("was 'Xi'; no place has a name like it", "--rtt", file, "--source", "Xi");
+        assertWrongUsage("was 'Xi'; no location has a similar name", "--rtt", file, "--source", "Xi");
         assertWrongUsage("one of the 2 members, was 'Rome'", "--rtt", file, "--members", "2", "--source", "Rome");
     }
 
@@ -364,7 +362,7 @@ class SimulateCommandTest {
     void aFileThatIsNoMatrixIsWrongUsageAndSaysWhy() throws Exception {
         String missing = directory.resolve("none.csv").toString();
         assertWrongUsage(
-                "--rtt must be a file with a matrix of round trips, was " + missing + ": there is no such file",
+                "--rtt must be a file with a matrix of round-trip times, was " + missing + ": no such file",
                 "--rtt",
                 missing);
         assertWrongUsage("was " + directory + ": ", "--rtt", directory.toString());

@@ -65,13 +65,13 @@ class DemoTest {
     void theStoryNamesWhoDiedAndWhoWentWhere() {
         DemoReport report = run(2, 60, false).report();
 
-        assertThat(screen.story().lines().filter(line -> line.contains(" is killed, parent of ")))
+        assertThat(screen.story().lines().filter(line -> line.matches(".*: killing .+, parent of .+")))
                 .hasSize(2);
         // The report counts those who live; an orphan of the first kill may be the second.
         assertThat(screen.story()
                         .lines()
                         .filter(line -> line.matches(".+ lost its parent .+; re-attached to .+ after .+ ms.*"))
-                        .filter(line -> !screen.story().contains(line.split(" lost its parent ")[0] + " is killed")))
+                        .filter(line -> !screen.story().contains("killing " + line.split(" lost its parent ")[0])))
                 .hasSize(report.reattachments());
         assertThat(screen.story())
                 .contains(
@@ -79,7 +79,7 @@ class DemoTest {
                         "2 killed; 100.0 kB in ",
                         "the source sent 2.0 copies")
                 .contains("emulated")
-                .contains("the source's own account: 5 of 7 verified");
+                .contains("Source: 5 of 7 recipients verified the file");
     }
 
     @Test
@@ -89,7 +89,7 @@ class DemoTest {
         assertThat(report.killed()).isZero();
         assertThat(report.reattachments()).isZero();
         assertThat(report.verified()).isEqualTo(NODES);
-        assertThat(screen.story()).contains("no re-attachment");
+        assertThat(screen.story()).contains("Repair: not needed");
     }
 
     @Test
@@ -98,7 +98,7 @@ class DemoTest {
         DemoOutcome outcome = run(0, 60, false);
 
         assertThat(outcome.report().verified()).isEqualTo(NODES - 1);
-        assertThat(outcome.problems()).singleElement().asString().contains("has other bytes");
+        assertThat(outcome.problems()).singleElement().asString().contains("has a corrupt copy");
         assertThat(screen.story()).contains("7 of 8 survivors have the file");
     }
 
@@ -121,7 +121,10 @@ class DemoTest {
         DemoOutcome outcome = run(0, 60, false);
 
         assertThat(outcome.report().verified()).isEqualTo(NODES - 1);
-        assertThat(outcome.problems()).singleElement().asString().contains("has no file", "FAILED", "disk full");
+        assertThat(outcome.problems())
+                .singleElement()
+                .asString()
+                .contains("did not receive the file", "FAILED", "disk full");
     }
 
     @Test
@@ -131,7 +134,7 @@ class DemoTest {
         DemoOutcome outcome = run(0, 3600, false);
 
         assertThat(outcome.report().verified()).isEqualTo(NODES - 1);
-        assertThat(outcome.problems().get(0)).contains("6 of 7 receivers have the file", "nothing has moved for 1 s");
+        assertThat(outcome.problems().get(0)).contains("6 of 7 recipients received the file", "no progress for 1 s");
     }
 
     @Test
@@ -141,8 +144,8 @@ class DemoTest {
 
         assertThatThrownBy(() -> run(0, 3600, false))
                 .isInstanceOf(DemoException.class)
-                .hasMessageStartingWith("without a place in the tree after ")
-                .hasMessageContaining("nothing has moved for 1 s")
+                .hasMessageStartingWith("not attached to the tree after ")
+                .hasMessageContaining("no progress for 1 s")
                 .satisfies(error -> assertThat(error).hasMessageContaining(": " + names().get(NODES - 1) + ";"));
     }
 
@@ -172,7 +175,7 @@ class DemoTest {
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(Files::isRegularFile)).hasSize(NODES - 1);
         }
-        assertThat(screen.notes()).contains("the copies are in " + directory.toRealPath());
+        assertThat(screen.notes()).contains("the received copies are in " + directory.toRealPath());
     }
 
     @Test

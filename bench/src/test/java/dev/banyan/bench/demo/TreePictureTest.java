@@ -51,7 +51,7 @@ class TreePictureTest {
 
         assertThat(TreePicture.draw(torn, living, true))
                 .last()
-                .isEqualTo("not under the source: Tokyo, Lima, New York");
+                .isEqualTo("not connected to the source: Tokyo, Lima, New York");
         assertThat(torn.missing()).extracting(DemoNode::name).containsExactly("tokyo", "lima", "new-york");
     }
 

@@ -39,9 +39,8 @@ class WaitsTest {
         assertThat(overAfter(100, "b")).isTrue();
 
         assertThat(wait.failure("without a place", LIMA))
-                .isEqualTo(
-                        "without a place after 71 s: Lima; nothing has moved for 60 s; use fewer --nodes, or look at the"
-                                + " log with --log-level info");
+                .isEqualTo("without a place after 71 s: Lima; no progress for 60 s; use fewer --nodes, or check the"
+                        + " log with --log-level info");
     }
 
     @Test
@@ -59,7 +58,7 @@ class WaitsTest {
         assertThat(late.over("a")).isTrue();
         assertThat(late.over("b")).isTrue();
         assertThat(late.reason())
-                .startsWith("the demo's time of 0 s (--timeout) is up; use a longer --timeout, or fewer --nodes");
+                .startsWith("the demo timed out after 0 s (--timeout); use a longer --timeout, or fewer --nodes");
     }
 
     @Test
@@ -69,8 +68,8 @@ class WaitsTest {
 
         assertThat(screen.notes().lines())
                 .containsExactly(
-                        "still without a place: Lima; other programs take 70 % of this machine's processors, so all takes longer",
-                        "still without a place: Lima; other programs take 70 % of this machine's processors, so all takes longer");
+                        "still without a place: Lima; other programs use 70 % of this machine's CPU, which slows the demo down",
+                        "still without a place: Lima; other programs use 70 % of this machine's CPU, which slows the demo down");
     }
 
     @Test
@@ -88,8 +87,7 @@ class WaitsTest {
         overAfter(100, "a");
 
         assertThat(wait.failure("without a place", LIMA))
-                .endsWith(
-                        "other programs take 70 % of this machine's processors; run the demo again when they have ended,"
-                                + " or use fewer --nodes");
+                .endsWith("other programs use 70 % of this machine's CPU; run the demo again when the machine is idle,"
+                        + " or use fewer --nodes");
     }
 }

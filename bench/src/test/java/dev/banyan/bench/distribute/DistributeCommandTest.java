@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a script takes the place of ip")
 class DistributeCommandTest {
     private static final String NEEDS =
-            "banyan: cannot make a network of 4 hosts, which needs root, ip and tc with tbf: ";
+            "banyan: cannot create a network of 4 hosts, which requires root, ip and tc with tbf: ";
 
     /** At this rate the file takes two seconds, so that the one to be killed has a part of it then. */
     private static CommandProcess distribute(Map<String, String> environment) throws IOException {

@@ -48,19 +48,19 @@ class DistributeOptionsTest {
         refuses(
                 () -> new DistributeOptions(
                         List.of(Contestant.STAR, Contestant.STAR), 1, RATE, 0, false, Duration.ZERO, 1, 1, 0),
-                "--contestants must name one at least, and each once");
+                "--contestants must name at least one system, without duplicates");
         refuses(
                 () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 0, true, Duration.ZERO, 1, 1, 0),
-                "--slow-quarter needs --members of 4 at least, was 3");
+                "--slow-quarter requires at least 4 --members, was 3");
         refuses(
                 () -> new DistributeOptions(List.of(Contestant.BANYAN), 3, RATE, 3, false, Duration.ZERO, 1, 1, 0),
                 "--kill must be 0 to 2, was 3");
         refuses(
                 () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0),
-                "--kill needs banyan among the --contestants");
+                "--kill requires banyan in --contestants");
         refuses(
                 () -> Contestant.of("ftp"),
-                "--contestants must be of banyan, chain, hashing-chain, star, aria2, was ftp");
+                "--contestants must be chosen from banyan, chain, hashing-chain, star, aria2, was ftp");
     }
 
     private static void refuses(ThrowingCallable made, String why) {

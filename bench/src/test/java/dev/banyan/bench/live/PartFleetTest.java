@@ -73,7 +73,7 @@ class PartFleetTest {
 
             assertThatThrownBy(() -> part.await("die", Wire.object(), SOON))
                     .isInstanceOf(BenchException.class)
-                    .hasMessageContaining("mortal has ended unexpectedly")
+                    .hasMessageContaining("mortal exited unexpectedly")
                     .hasMessageContaining("the last words");
         }
     }
@@ -88,10 +88,11 @@ class PartFleetTest {
                 "12:00:02.000 WARN  A - so I end");
 
         assertThat(PartProcess.telling(log))
-                .isEqualTo("; its log says: 12:00:01.000 ERROR B - it is broken | java.lang.IllegalStateException: why"
-                        + " | 	at B.run(B.java:1)");
+                .isEqualTo(
+                        "; errors in its log: 12:00:01.000 ERROR B - it is broken | java.lang.IllegalStateException: why"
+                                + " | 	at B.run(B.java:1)");
         assertThat(PartProcess.telling(List.of("one", "two", "three", "four")))
-                .isEqualTo("; its log ends: two | three | four");
+                .isEqualTo("; end of its log: two | three | four");
         assertThat(PartProcess.telling(List.of())).isEmpty();
     }
 }

@@ -26,6 +26,6 @@ class SummaryTest {
     void refusesWhatIsNoMeasurement() {
         assertThatThrownBy(() -> Summary.of(List.of())).hasMessageContaining("nothing was measured");
         assertThatThrownBy(() -> Summary.of(List.of(1.0, Double.POSITIVE_INFINITY)))
-                .hasMessageContaining("not a measurement");
+                .hasMessageContaining("invalid measurements");
     }
 }

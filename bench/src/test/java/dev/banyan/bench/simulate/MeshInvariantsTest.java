@@ -47,13 +47,13 @@ class MeshInvariantsTest {
     @Test
     void aMeshMustNotBeInParts() {
         assertThat(invariants.remember(List.of(member(0, 1), member(1, 0), member(2, 3), member(3, 2))))
-                .containsExactly("no way leads from n0#1 to n2#1", "no way leads from n0#1 to n3#1");
+                .containsExactly("no path from n0#1 to n2#1", "no path from n0#1 to n3#1");
     }
 
     @Test
     void neighboursAgree() {
         assertThat(invariants.remember(List.of(member(0, 1), member(1, 0, 2), member(2, 1, 0))))
-                .containsExactly("n2#1 takes n0#1 for a neighbour, who does not");
+                .containsExactly("n2#1 lists n0#1 as a neighbour, but not vice versa");
     }
 
     @Test
@@ -67,7 +67,7 @@ class MeshInvariantsTest {
     @Test
     void theDeadHaveNoLinks() {
         assertThat(invariants.remember(List.of(member(0, 1, 2), member(1, 0))))
-                .containsExactly("n0#1 has a link to n2#1, who is dead");
+                .containsExactly("n0#1 has a link to the dead member n2#1");
     }
 
     @Test

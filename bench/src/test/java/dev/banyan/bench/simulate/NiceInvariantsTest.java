@@ -58,7 +58,7 @@ class NiceInvariantsTest {
     void theDeadAreInNoCluster() {
         Roster roster = cluster(0, 4);
         clusters.put(node(0), List.of(roster));
-        assertThat(invariants.remember(clusters)).singleElement().asString().endsWith("holds the dead");
+        assertThat(invariants.remember(clusters)).singleElement().asString().endsWith("contains dead members");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class ReceiptLedger {
     void received(LiveEffect.ReceiptReady receipt) {
         Expected of = expected.remove(new Message(receipt.stream(), receipt.number()));
         if (of == null) {
-            wrong = Optional.of("a receipt that nobody asked for, or a second one: " + receipt);
+            wrong = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
             return;
         }
         if (!receipt.sameRoot()) {
@@ -98,7 +98,7 @@ final class ReceiptLedger {
                         status == null ? node.live().inside().isDead(receipt.stream()) : status.have() >= of.end();
                 // Who has ended its subscription since then does not count any more.
                 if (wants && !has && wrong.isEmpty()) {
-                    wrong = Optional.of(receipt + " though " + member + " has " + status);
+                    wrong = Optional.of(receipt + " although " + member + " has " + status);
                 }
             });
         }

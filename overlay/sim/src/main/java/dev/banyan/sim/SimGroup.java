@@ -161,14 +161,14 @@ public final class SimGroup {
 
     /** As {@link #send(int, long, int, int)}, to these members alone. */
     public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {
-        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " does not run"));
+        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
         simulation.command(index, new SimNode.SendFile(fileBytes, chunkBytes, stripes, takers));
         return source.transfers().nextId();
     }
 
     /** As {@link #send(int, long, int, int)}, of what a producer brings while the others take it. */
     public TransferId send(int index, SimProducer producer, int chunkBytes, int stripes) {
-        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " does not run"));
+        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
         simulation.command(index, new SimNode.SendStream(producer, chunkBytes, stripes));
         return source.transfers().nextId();
     }
@@ -212,7 +212,7 @@ public final class SimGroup {
      * @param number tells the node's publishers apart; from 1
      */
     public StreamId openPublisher(int index, String topic, int number) {
-        SimNode node = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " does not run"));
+        SimNode node = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
         StreamId stream = new StreamId(topic, node.id(), number);
         simulation.command(index, new SimLive.Command.Open(stream));
         return stream;

@@ -174,14 +174,14 @@ public final class SimLive {
     private void sayWhenClosed() {
         if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
             leaving = false;
-            publishers.values().forEach(publisher -> publisher.failed("the node leaves"));
+            publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
             shell.after(0, () -> group.publishersClosed(shell.now()));
         }
     }
 
     /** The time for what they were given is over. */
     void failPublishers() {
-        publishers.values().forEach(publisher -> publisher.failed("the node leaves"));
+        publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
     }
 
     void command(Command command) {
@@ -304,7 +304,7 @@ public final class SimLive {
         public void append(LiveEffect.Append effect) {
             SimWire.LiveData data = handles.remove(effect.handle());
             if (data == null || data.bytes() != effect.skip() + effect.bytes()) {
-                throw new IllegalStateException("appends what did not come: " + effect);
+                throw new IllegalStateException("appends data that was not received: " + effect);
             }
             logs.appendAt(effect.stream(), data.from() + effect.skip(), effect.bytes());
             long have = logs.have(effect.stream());
@@ -432,7 +432,7 @@ public final class SimLive {
 
         @Override
         public void failLink(LiveEffect.FailLink effect) {
-            throw new IllegalStateException("a peer is said to break the protocol: " + effect.detail());
+            throw new IllegalStateException("protocol violation reported: " + effect.detail());
         }
     }
 }

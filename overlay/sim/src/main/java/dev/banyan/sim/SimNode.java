@@ -126,7 +126,7 @@ public final class SimNode implements SimProcess {
     /** The node's live streams; from the first call on there are some. */
     public SimLive live() {
         group.streams(shell.now());
-        return Objects.requireNonNull(live, "made with the streams");
+        return Objects.requireNonNull(live, "set when the streams are created");
     }
 
     /** The node leaves: its publishers end, if it has any. */
@@ -294,7 +294,7 @@ public final class SimNode implements SimProcess {
             } else if (hello.kind() instanceof LinkKind.Bulk kind) {
                 transfers.requested(event.link(), hello.from(), kind);
             } else {
-                shell.refuse(event.link(), "no such links here");
+                shell.refuse(event.link(), "unsupported link kind");
             }
             return true;
         }
@@ -383,7 +383,7 @@ public final class SimNode implements SimProcess {
             } else if (event.command() instanceof SimLive.Command command) {
                 live().command(command);
             } else {
-                throw new IllegalArgumentException("a node knows no " + event.command());
+                throw new IllegalArgumentException("unknown command " + event.command());
             }
             return true;
         }

@@ -14,7 +14,7 @@ import java.util.Optional;
 public record SimProducer(
         long fileBytes, long mostBytes, long bytesPerSecond, Optional<Stall> stall, boolean breaksOff) {
     /** What a producer that breaks off has the others told. */
-    public static final String BROKE_OFF = "the producer broke off";
+    public static final String BROKE_OFF = "the producer aborted";
 
     /** Nothing comes for that long once so many bytes are there. */
     public record Stall(long atBytes, long nanos) {}

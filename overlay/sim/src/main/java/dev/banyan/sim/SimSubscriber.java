@@ -109,7 +109,7 @@ public final class SimSubscriber {
         Reading known = readings.get(start.stream());
         boolean goesOn = start.fromNumber() == LiveEffect.StreamStarted.GO_ON;
         if (known != null && !goesOn) {
-            fail(start.stream(), "begins again from " + start.fromNumber() + " after " + known.last);
+            fail(start.stream(), "restarts from " + start.fromNumber() + " after " + known.last);
         }
         Reading reading = known == null ? new Reading() : known;
         readings.put(start.stream(), reading);
@@ -136,7 +136,7 @@ public final class SimSubscriber {
             fail(
                     delivery.stream(),
                     "bytes from " + delivery.from() + " where "
-                            + (reading == null ? "nothing was begun" : reading.offset + " is next"));
+                            + (reading == null ? "no stream has started" : reading.offset + " is next"));
             return;
         }
         reading.offset += delivery.bytes();
@@ -148,7 +148,7 @@ public final class SimSubscriber {
         Reading reading = readings.get(gap.stream());
         Position resume = gap.resume();
         if (reading == null || resume.offset() < reading.offset) {
-            fail(gap.stream(), "a gap up to " + resume + " behind what has come");
+            fail(gap.stream(), "a gap up to " + resume + ", before data that was already delivered");
             return;
         }
         if (resume.number() > reading.last) {
@@ -161,7 +161,7 @@ public final class SimSubscriber {
     void ended(StreamId stream) {
         Reading reading = readings.get(stream);
         if (reading == null || reading.ended) {
-            fail(stream, "ended twice, or before it began");
+            fail(stream, "ended twice, or before it started");
         } else {
             reading.ended = true;
         }

@@ -131,7 +131,7 @@ public final class SimTransfer implements SimLinks.Owner {
         TransferHeader header = core.header();
         knowsItsCopy = true;
         if (disk.keepsNothing()) {
-            carryOut(core.storeFailed(shell.now(), "no place for files"));
+            carryOut(core.storeFailed(shell.now(), "no receive directory"));
         } else if (content) {
             inFile.set(0, header.chunkCount());
             carryOut(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
@@ -354,7 +354,7 @@ public final class SimTransfer implements SimLinks.Owner {
         public void sendFrame(TransferEffect.SendFrame effect) {
             if (!knowsItsCopy && !(effect.frame() instanceof BulkFrame.PureRelay)) {
                 throw new IllegalStateException(
-                        shell.id + " says " + effect.frame() + " before it knows what it has of " + core.header());
+                        shell.id + " sends " + effect.frame() + " before it has loaded its state of " + core.header());
             }
             int bytes = SimWire.FRAME_BYTES + shell.sizes.bulk(effect.frame());
             send(effect.link(), new SimWire.Control(effect.frame()), bytes);
@@ -394,7 +394,7 @@ public final class SimTransfer implements SimLinks.Owner {
             SimWire.Chunk chunk = handles.remove(effect.handle());
             int index = effect.index();
             if (chunk == null || inMemory.get(index) || inFile.get(index)) {
-                throw new IllegalStateException("chunk " + index + " is to be verified twice");
+                throw new IllegalStateException("chunk " + index + " is verified twice");
             }
             inMemory.set(index);
             shell.after(disk.digestNanos(shell.now(), chunk.bytes()), () -> {

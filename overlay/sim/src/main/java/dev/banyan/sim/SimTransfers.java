@@ -200,7 +200,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         Dial dial = dials.remove(link);
         SimTransfer transfer = dial == null ? null : transfers.get(dial.id());
         if (dial == null || transfer == null) {
-            shell.add(new SimEffect.CloseLink(link, "no longer wanted"));
+            shell.add(new SimEffect.CloseLink(link, "no longer needed"));
         } else {
             transfer.opened(link, dial.peer(), LinkRole.PARENT);
         }
@@ -318,13 +318,13 @@ public final class SimTransfers implements SimTransfer.Listener {
         dials.entrySet().removeIf(dial -> {
             boolean unwanted = dial.getValue().equals(new Dial(effect.id(), effect.peer()));
             if (unwanted) {
-                shell.add(new SimEffect.CloseLink(dial.getKey(), "no neighbour any more"));
+                shell.add(new SimEffect.CloseLink(dial.getKey(), "no longer a neighbour"));
             }
             return unwanted;
         });
         SimTransfer transfer = transfers.get(effect.id());
         if (transfer != null) {
-            shell.after(0, () -> transfer.closeLinksTo(effect.peer(), "no neighbour any more"));
+            shell.after(0, () -> transfer.closeLinksTo(effect.peer(), "no longer a neighbour"));
         }
     }
 

@@ -158,7 +158,7 @@ final class SimTree implements GroupActions, SimLinks.Owner {
         NodeId from = hello.from();
         Long older = offers.put(from, link);
         if (older != null) {
-            shell.refuse(older, "dialled again");
+            shell.refuse(older, "replaced by a new connection");
         }
         node.group().linkOffered(shell.now(), from, kind.reservation(), hello.request());
     }
@@ -202,7 +202,7 @@ final class SimTree implements GroupActions, SimLinks.Owner {
     public void accept(int number, NodeId peer) {
         Long link = offers.remove(peer);
         if (link == null) {
-            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer waits no more", false));
+            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer is no longer waiting", false));
             return;
         }
         At at = new At(number, link, peer);

@@ -34,12 +34,12 @@ final class TreeShape {
                     return Optional.of(parent.get() + " does not know its child " + node.id());
                 }
                 if (!node.attachment().isAttached()) {
-                    return Optional.of(node.id() + " hears no beacon");
+                    return Optional.of(node.id() + " receives no root heartbeat");
                 }
             }
         }
         if (root == null) {
-            return alive.isEmpty() ? Optional.empty() : Optional.of("nobody is root");
+            return alive.isEmpty() ? Optional.empty() : Optional.of("there is no root");
         }
         return cycle(group).map(c -> "cycle " + c);
     }

@@ -222,7 +222,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 gate.name(),
                 host(peer),
                 reason,
-                unloggedCount == 0 ? "" : " (" + unloggedCount + " more closed since the last line)");
+                unloggedCount == 0 ? "" : " (" + unloggedCount + " similar messages suppressed)");
         unloggedCount = 0;
         getTimers().startSingleTimer(Timer.LOG_MUTED, Timer.LOG_MUTED, WARN_EVERY);
     }

@@ -65,7 +65,7 @@ final class AcceptStage implements Stage, OfferedLink {
         try {
             runtime.acceptor().offered(this);
         } catch (RuntimeException e) {
-            LOG.error("the acceptor of {} failed on {}", self, hello, e);
+            LOG.error("the link acceptor of {} failed to handle {}", self, hello, e);
             turnAway(LinkReason.INTERNAL_ERROR, "internal error", List.of());
         }
     }
@@ -79,18 +79,20 @@ final class AcceptStage implements Stage, OfferedLink {
         if (!said.cluster().equals(runtime.identity().cluster())) {
             throw new HandshakeException(
                     LinkReason.OTHER_CLUSTER,
-                    said.from() + " is of cluster '" + said.cluster() + "', " + self + " of '"
-                            + runtime.identity().cluster() + "'; check the cluster name of both");
+                    said.from() + " belongs to cluster '" + said.cluster() + "', but " + self + " belongs to '"
+                            + runtime.identity().cluster() + "'; check the cluster name on both nodes");
         }
         if (said.from().name().equals(self.name())) {
             throw new HandshakeException(
-                    LinkReason.SELF, said.from() + " dialled " + self + ": a node itself, or two under one name");
+                    LinkReason.SELF,
+                    said.from() + " connected to " + self
+                            + ": either the node connected to itself or two nodes have the same name");
         }
         if (!Identity.sameLife(said.to(), self)) {
             throw new HandshakeException(
                     LinkReason.WRONG_NODE,
-                    said.from() + " dialled " + said.to() + ", but " + self + " answers at "
-                            + connection.channel().localAddress());
+                    said.from() + " tried to connect to " + said.to() + ", but the node at "
+                            + connection.channel().localAddress() + " is " + self);
         }
         if (runtime.stopping()) {
             throw new HandshakeException(LinkReason.STOPPING, self + " is stopping");
@@ -101,7 +103,7 @@ final class AcceptStage implements Stage, OfferedLink {
     public Hello hello() {
         Hello said = hello;
         if (said == null) {
-            throw new IllegalStateException("offered before its hello");
+            throw new IllegalStateException("the link was offered before the hello was received");
         }
         return said;
     }
@@ -163,7 +165,7 @@ final class AcceptStage implements Stage, OfferedLink {
     private LinkEnd lapsed() {
         return LinkEnd.of(
                 LinkReason.HANDSHAKE_TIMEOUT,
-                "the offer of " + hello().from() + " was over before it was accepted",
+                "the handshake with " + hello().from() + " ended before the link was accepted",
                 false);
     }
 
@@ -203,7 +205,7 @@ final class AcceptStage implements Stage, OfferedLink {
         try {
             connection.loop().execute(this::evicted);
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} has stopped, and has closed all connections", self);
+            LOG.debug("{} has stopped and closed all connections", self);
         }
     }
 
@@ -212,7 +214,8 @@ final class AcceptStage implements Stage, OfferedLink {
         if (hello == null) {
             turnAway(
                     LinkReason.TOO_MANY_HANDSHAKES,
-                    self + " has " + runtime.settings().maxPendingHandshakes() + " unfinished handshakes",
+                    self + " has reached its limit of " + runtime.settings().maxPendingHandshakes()
+                            + " pending handshakes",
                     List.of());
             connection.closeSocket();
         }
@@ -222,7 +225,7 @@ final class AcceptStage implements Stage, OfferedLink {
         if (!over) {
             turnAway(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    (hello == null ? "no handshake" : "no decision on the link") + " within "
+                    (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
                             + Durations.text(runtime.settings().handshakeTimeout()),
                     List.of());
         }
@@ -235,7 +238,8 @@ final class AcceptStage implements Stage, OfferedLink {
         }
         finishHandshake();
         if (loss.midFrame()) {
-            runtime.fault(connection.remote(), LinkReason.TRUNCATED_FRAME, "the connection ended within the hello");
+            runtime.fault(
+                    connection.remote(), LinkReason.TRUNCATED_FRAME, "the connection closed during the handshake");
         } else {
             runtime.end(LinkReason.CONNECTION_LOST);
         }

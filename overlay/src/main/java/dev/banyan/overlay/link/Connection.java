@@ -289,7 +289,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!names.contains(node)) {
             throw new HandshakeException(
                     LinkReason.WRONG_CERTIFICATE,
-                    remote() + " says it is " + node + ", but its certificate names " + names);
+                    remote() + " identifies itself as " + node + ", but its certificate names " + names);
         }
     }
 
@@ -310,15 +310,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         tlsFailed = true;
         if (tls != null && tls.handshakeFuture().isSuccess()) {
-            stage.fault(LinkReason.TLS_FAILED, "TLS has ended the connection: " + NodeTls.reason(cause));
+            stage.fault(LinkReason.TLS_FAILED, "TLS error: " + NodeTls.reason(cause));
         } else if (cause instanceof NotSslRecordException) {
-            stage.fault(LinkReason.NOT_TLS, "it does not speak TLS; " + FrameRules.TLS_ADVICE);
+            stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
             stage.fault(
                     LinkReason.TLS_FAILED,
-                    NodeTls.reason(cause)
-                            + "; the certificate of each node must be valid and of an authority that the other"
-                            + " trusts (banyan.security)");
+                    NodeTls.reason(cause) + "; each node needs a valid certificate from a CA that the other node trusts"
+                            + " (banyan.security)");
         }
     }
 
@@ -343,9 +342,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         Stage.Loss loss = new Stage.Loss(
-                failure == null ? "the connection was closed without a farewell" : failure,
-                !networkFailure,
-                decoder.midFrame());
+                failure == null ? "the connection closed unexpectedly" : failure, !networkFailure, decoder.midFrame());
         decoder.stop();
         // Known to the node until its delayed end is told, so that an abort before that finds it.
         arrive(

@@ -52,12 +52,12 @@ final class DialStage implements Stage {
         connection.requireProof(hello.to().name());
         if (!Identity.sameLife(welcome.from(), hello.to())) {
             throw new HandshakeException(
-                    LinkReason.WRONG_NODE, "dialled " + hello.to() + ", but " + welcome.from() + " welcomes");
+                    LinkReason.WRONG_NODE, "expected node " + hello.to() + ", but " + welcome.from() + " responded");
         }
         if (welcome.version() < hello.minVersion() || welcome.version() > hello.maxVersion()) {
             throw new HandshakeException(
                     LinkReason.VERSION_MISMATCH,
-                    welcome.from() + " chose version " + welcome.version() + ", which was not offered");
+                    welcome.from() + " chose protocol version " + welcome.version() + ", which was not offered");
         }
         finishHandshake();
         OpenLink.open(
@@ -104,7 +104,7 @@ final class DialStage implements Stage {
         if (!over) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    "no answer within " + Durations.text(runtime.settings().handshakeTimeout()));
+                    "no response within " + Durations.text(runtime.settings().handshakeTimeout()));
         }
     }
 
@@ -116,8 +116,7 @@ final class DialStage implements Stage {
         runtime.end(LinkReason.CONNECTION_LOST);
         fail(LinkEnd.of(
                 LinkReason.CONNECTION_LOST,
-                "handshake with " + hello.to() + ": " + loss.detail()
-                        + " (perhaps one of both speaks TLS and the other does not)",
+                "handshake with " + hello.to() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
                 false));
     }
 
@@ -125,7 +124,7 @@ final class DialStage implements Stage {
     public void aborted() {
         if (!over) {
             runtime.end(LinkReason.ABORTED);
-            fail(LinkEnd.of(LinkReason.ABORTED, "this node aborted", false));
+            fail(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 

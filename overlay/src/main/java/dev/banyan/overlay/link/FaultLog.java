@@ -30,7 +30,7 @@ final class FaultLog {
         if (repeats == 0) {
             LOG.warn("link with {}: {}: {}", peer, reason, detail);
         } else if (repeats > 0) {
-            LOG.warn("link with {}: {}: {} ({} more since the last line)", peer, reason, detail, repeats);
+            LOG.warn("link with {}: {}: {} ({} similar messages suppressed)", peer, reason, detail, repeats);
         }
     }
 

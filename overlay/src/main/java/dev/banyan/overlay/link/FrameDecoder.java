@@ -87,7 +87,7 @@ final class FrameDecoder {
             }
         }
         if (headerBytes >= 4 && lengthField == 0) {
-            fault(LinkReason.EMPTY_FRAME, "a frame of length 0");
+            fault(LinkReason.EMPTY_FRAME, "invalid frame of length 0");
         } else if (headerBytes == Frame.HEADER_BYTES) {
             checkHeader();
         }
@@ -101,8 +101,8 @@ final class FrameDecoder {
             fault(
                     reason,
                     reason == LinkReason.TLS_REQUEST
-                            ? "it speaks TLS; " + FrameRules.TLS_ADVICE
-                            : "a frame of type " + type + " with " + announcedBytes + " bytes; "
+                            ? "the peer uses TLS and this node does not; " + FrameRules.TLS_ADVICE
+                            : "invalid frame of type " + type + " with " + announcedBytes + " bytes; "
                                     + (limit < 0
                                             ? "the type is not allowed here"
                                             : "at most " + limit + " are allowed"));

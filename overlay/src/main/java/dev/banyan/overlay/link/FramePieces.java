@@ -49,7 +49,7 @@ final class FramePieces {
         closeTail();
         CompositeByteBuf payload = whole;
         if (payload == null) {
-            throw new IllegalStateException("a payload without bytes has no pieces");
+            throw new IllegalStateException("an empty payload cannot be split");
         }
         whole = null;
         return payload;

@@ -15,7 +15,7 @@ final class FrameRules {
 
     /** What to do where only one end speaks TLS. */
     static final String TLS_ADVICE =
-            "set banyan.security.certificate, key and trusted at all nodes of the cluster or at none";
+            "set banyan.security.certificate, key and trusted on all nodes of the cluster or on none";
 
     /** The first bytes of a record of TLS: its kind and major version. */
     private static final int TLS_HANDSHAKE = 0x1603;

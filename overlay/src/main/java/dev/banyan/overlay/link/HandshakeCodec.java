@@ -98,7 +98,8 @@ final class HandshakeCodec {
         int start = payload.readerIndex();
         if (payload.readableBytes() < MAGIC.length
                 || !Arrays.equals(MAGIC, ByteBufUtil.getBytes(payload, start, MAGIC.length))) {
-            throw new HandshakeException(LinkReason.NOT_BANYAN, "the first frame has no Banyan magic");
+            throw new HandshakeException(
+                    LinkReason.NOT_BANYAN, "the first frame does not start with Banyan's magic number");
         }
         JsonNode map = map(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
         WireVersions versions = versions(map);
@@ -136,7 +137,7 @@ final class HandshakeCodec {
         int min = number(map, "min");
         int max = number(map, "max");
         if (min < 0 || max < min) {
-            throw bad("versions " + min + " to " + max + " are not a range");
+            throw bad("invalid version range " + min + " to " + max);
         }
         return new WireVersions(min, max);
     }
@@ -147,10 +148,10 @@ final class HandshakeCodec {
             map = CBOR.readTree(bytes);
         } catch (IOException | RuntimeException e) {
             // The parser is not ours: whatever it throws for hostile bytes is the peer's fault, not a bug here.
-            throw bad("not readable as CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
+            throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
         }
         if (map == null || !map.isObject()) {
-            throw bad("not a map");
+            throw bad("not a CBOR map");
         }
         return map;
     }
@@ -175,7 +176,7 @@ final class HandshakeCodec {
         String name = text(node, "name", MAX_NAME_CHARS);
         JsonNode incarnation = node.path("incarnation");
         if (!incarnation.isIntegralNumber() || !incarnation.canConvertToLong() || incarnation.longValue() < 0) {
-            throw bad("field '" + field + ".incarnation' is not a number from 0");
+            throw bad("field '" + field + ".incarnation' is not a non-negative number");
         }
         return new NodeId(name, incarnation.longValue(), text(node, "address", MAX_NAME_CHARS));
     }
@@ -196,7 +197,7 @@ final class HandshakeCodec {
             case "repair":
                 return new LinkKind.Repair();
             default:
-                throw bad("unknown kind of link '" + Texts.printable(kind) + "'");
+                throw bad("unknown link kind '" + Texts.printable(kind) + "'");
         }
     }
 
@@ -211,7 +212,7 @@ final class HandshakeCodec {
     private static String text(JsonNode map, String field, int maxChars) throws HandshakeException {
         JsonNode value = map.path(field);
         if (!value.isTextual() || value.textValue().isBlank()) {
-            throw bad("field '" + field + "' is not a text");
+            throw bad("field '" + field + "' is not a string");
         }
         if (value.textValue().length() > maxChars) {
             throw bad("field '" + field + "' is longer than " + maxChars + " characters");

@@ -26,7 +26,7 @@ public final class Hosts {
             return NetUtil.toAddressString(ipv6);
         }
         if (inBrackets || !NAME.matcher(text).matches()) {
-            throw new IllegalArgumentException("no host: '" + text + "'");
+            throw new IllegalArgumentException("invalid host '" + text + "'");
         }
         return text;
     }

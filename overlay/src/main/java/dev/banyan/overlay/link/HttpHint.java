@@ -5,9 +5,10 @@ import java.nio.charset.StandardCharsets;
 /** Recognises a browser or a probe that takes the data port for a web server. */
 final class HttpHint {
     /** What such a client is told. */
-    static final byte[] ANSWER = ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
-                    + "This is a data port of Banyan, which does not speak HTTP.\n")
-            .getBytes(StandardCharsets.US_ASCII);
+    static final byte[] ANSWER =
+            ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis is a"
+                            + " Banyan data port. It does not serve HTTP.\n")
+                    .getBytes(StandardCharsets.US_ASCII);
 
     private static final String[] METHODS = {
         "GET ", "HEAD", "POST", "PUT ", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI "

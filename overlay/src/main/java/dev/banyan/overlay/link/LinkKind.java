@@ -37,8 +37,8 @@ public sealed interface LinkKind {
 
         public Bulk {
             if (transferId.isBlank() || transferId.length() > MAX_TRANSFER_ID_CHARS) {
-                throw new IllegalArgumentException("a transfer id must have 1 to " + MAX_TRANSFER_ID_CHARS
-                        + " characters, not be blank; had " + transferId.length());
+                throw new IllegalArgumentException("a transfer ID must have 1 to " + MAX_TRANSFER_ID_CHARS
+                        + " characters and must not be blank, had " + transferId.length());
             }
         }
 

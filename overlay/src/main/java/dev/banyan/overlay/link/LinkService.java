@@ -124,8 +124,9 @@ public final class LinkService implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw new LinkServiceException(
                     "cannot listen on " + address + " (banyan.link.host, banyan.link.port): "
-                            + bound.cause().getMessage() + "; another process may use the port, or the address is not"
-                            + " of this machine; choose another one, or port 0 for any free one",
+                            + bound.cause().getMessage()
+                            + "; check that the port is free and the address belongs to this machine, or set the"
+                            + " port to 0 to use any free port",
                     bound.cause());
         }
         return bound.channel();
@@ -175,7 +176,7 @@ public final class LinkService implements AutoCloseable {
         try {
             connection = Connection.accepted(runtime, channel);
         } catch (RuntimeException e) {
-            LOG.error("{} cannot take a connection", runtime.identity().node(), e);
+            LOG.error("{} cannot accept a connection", runtime.identity().node(), e);
             runtime.end(LinkReason.INTERNAL_ERROR);
             runtime.leave();
             channel.close();
@@ -189,7 +190,7 @@ public final class LinkService implements AutoCloseable {
 
     /** Says why, if the peer can read it, and closes without waiting: a flood must not hold sockets. Under TLS nothing is said without a handshake. */
     private void turnAway(Channel channel, LinkReason reason, String has) {
-        String text = runtime.identity().node() + " has " + has;
+        String text = runtime.identity().node() + " has reached its limit of " + has;
         runtime.fault(Connection.remote(channel), reason, text);
         if (runtime.tls().isPresent()) {
             channel.eventLoop().execute(channel::close);
@@ -246,20 +247,20 @@ public final class LinkService implements AutoCloseable {
         if (over.get()) {
             fail(listener, LinkReason.CLOSED_HERE, "this node has stopped", false);
         } else if (peer.name().equals(self.name())) {
-            later(loop, listener, LinkReason.SELF, self + " would dial itself");
+            later(loop, listener, LinkReason.SELF, self + " cannot connect to itself");
         } else if (helloBytes > FrameRules.HELLO_LIMIT) {
             later(
                     loop,
                     listener,
                     LinkReason.BAD_HANDSHAKE,
-                    "the hello to " + peer + " has " + helloBytes + " bytes; at most " + FrameRules.HELLO_LIMIT
-                            + " are allowed: use shorter names");
+                    "the handshake message to " + peer + " has " + helloBytes + " bytes; at most "
+                            + FrameRules.HELLO_LIMIT + " are allowed: use shorter names");
         } else if (!runtime.enter()) {
             later(
                     loop,
                     listener,
                     LinkReason.TOO_MANY_CONNECTIONS,
-                    "this node has " + runtime.settings().maxConnections()
+                    "this node has reached its limit of " + runtime.settings().maxConnections()
                             + " connections (banyan.link.max-connections)");
         } else {
             long delayNanos = runtime.dialNanos(peer.name());

@@ -94,8 +94,8 @@ final class LinkTransport {
     private static boolean epoll(LinkSettings.Transport transport) {
         if (transport == LinkSettings.Transport.EPOLL && !Epoll.isAvailable()) {
             throw new LinkServiceException(
-                    "banyan.link.transport is epoll, which does not load here: " + Epoll.unavailabilityCause()
-                            + "; set it to auto or nio",
+                    "banyan.link.transport is epoll, which cannot be loaded on this machine: "
+                            + Epoll.unavailabilityCause() + "; set it to auto or nio",
                     Epoll.unavailabilityCause());
         }
         return transport != LinkSettings.Transport.NIO && Epoll.isAvailable();

@@ -25,7 +25,7 @@ public record ListenSettings(String host, int port, String advertisedHost, int a
                     section,
                     "host",
                     host,
-                    "; to listen on all addresses, set advertised-host beside it to the one that peers reach");
+                    "; to listen on all addresses, also set advertised-host to an address that other nodes can reach");
         }
         return new ListenSettings(
                 host,
@@ -44,7 +44,7 @@ public record ListenSettings(String host, int port, String advertisedHost, int a
 
     private static void refuseWildcard(Section section, String key, String host, String advice) {
         if (Hosts.isWildcard(host)) {
-            throw section.bad(key, "must be an address that peers reach, was '" + host + "'" + advice);
+            throw section.bad(key, "must be an address that other nodes can reach, was '" + host + "'" + advice);
         }
     }
 

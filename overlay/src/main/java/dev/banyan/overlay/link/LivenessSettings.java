@@ -23,12 +23,13 @@ public record LivenessSettings(
         int rttWindow) {
     public LivenessSettings {
         if (pingAfterNanos <= 0 || pingEveryNanos < pingAfterNanos) {
-            throw new IllegalArgumentException("0 < ping-after <= ping-every must hold, were " + pingAfterNanos
-                    + " and " + pingEveryNanos + " ns");
+            throw new IllegalArgumentException("ping-after must be positive and at most ping-every, were "
+                    + pingAfterNanos + " and " + pingEveryNanos + " ns");
         }
         if (suspectAfterNanos <= pingAfterNanos || deadAfterNanos <= suspectAfterNanos) {
-            throw new IllegalArgumentException("ping-after < suspect-after < dead-after must hold, were "
-                    + pingAfterNanos + ", " + suspectAfterNanos + " and " + deadAfterNanos + " ns");
+            throw new IllegalArgumentException(
+                    "ping-after, suspect-after and dead-after must be in ascending order, were " + pingAfterNanos + ", "
+                            + suspectAfterNanos + " and " + deadAfterNanos + " ns");
         }
         if (suspectRoundTrips < 1 || rttWindow < 1) {
             throw new IllegalArgumentException("suspect-round-trips and rtt-window must be positive, were "
@@ -45,7 +46,7 @@ public record LivenessSettings(
         if (pingEvery.compareTo(pingAfter) < 0) {
             throw section.bad(
                     "ping-every",
-                    "must not be below ping-after (" + Durations.text(pingAfter) + "), was "
+                    "must not be shorter than ping-after (" + Durations.text(pingAfter) + "), was "
                             + Durations.text(pingEvery));
         }
         if (suspectAfter.compareTo(pingAfter) <= 0) {

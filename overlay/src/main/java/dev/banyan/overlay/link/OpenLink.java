@@ -174,16 +174,16 @@ final class OpenLink implements Link, Stage {
 
     private static void requireRoomForHeader(ByteBuf head) {
         if (head.readerIndex() < Frame.HEADER_BYTES) {
-            throw new IllegalArgumentException(
-                    "the begin of a payload without room for a header in front of it: " + head);
+            throw new IllegalArgumentException("the payload's first buffer has no room for a frame header: " + head);
         }
     }
 
     private void requireAllowed(int type, int payloadBytes) {
         int limit = rules.payloadLimit(type);
         if (limit == FrameRules.NOT_ALLOWED || payloadBytes > limit) {
-            throw new IllegalArgumentException("a frame of type " + type + " with " + payloadBytes + " bytes on " + this
-                    + (limit < 0 ? ": the type is not allowed" : ": at most " + limit + " are allowed"));
+            throw new IllegalArgumentException(
+                    "cannot send a frame of type " + type + " with " + payloadBytes + " bytes on " + this
+                            + (limit < 0 ? ": the type is not allowed" : ": at most " + limit + " are allowed"));
         }
     }
 
@@ -233,7 +233,7 @@ final class OpenLink implements Link, Stage {
             // Not at once: the decoder may be in the middle of what came last.
             connection.loop().execute(connection::abort);
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} has ended with its node", this);
+            LOG.debug("{} was closed when its node stopped", this);
         }
     }
 
@@ -357,7 +357,7 @@ final class OpenLink implements Link, Stage {
         } else if (payload.readableBytes() != FrameRules.PING_BYTES) {
             fault(
                     LinkReason.MALFORMED_FRAME,
-                    "a ping or pong of " + payload.readableBytes() + " bytes; it has " + FrameRules.PING_BYTES);
+                    "invalid ping or pong of " + payload.readableBytes() + " bytes; expected " + FrameRules.PING_BYTES);
         } else if (frame.type() == FrameTypes.PING) {
             sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, payload.readLong()));
             liveness.sent(runtime.now());
@@ -442,7 +442,7 @@ final class OpenLink implements Link, Stage {
             end(LinkEnd.of(
                     LinkReason.CONNECTION_LOST,
                     "link with " + terms.peer() + " lost: " + loss.detail()
-                            + (loss.midFrame() ? " (within a frame)" : ""),
+                            + (loss.midFrame() ? " (in the middle of a frame)" : ""),
                     loss.reset()));
         }
     }
@@ -452,7 +452,7 @@ final class OpenLink implements Link, Stage {
         outbound.discard();
         if (!ended) {
             runtime.end(LinkReason.ABORTED);
-            end(LinkEnd.of(LinkReason.ABORTED, "this node aborted", false));
+            end(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 
@@ -470,7 +470,7 @@ final class OpenLink implements Link, Stage {
         try {
             listener.closed(end);
         } catch (RuntimeException e) {
-            LOG.error("the listener of {} failed at the end of the link", this, e);
+            LOG.error("the listener of {} failed while the link was closing", this, e);
         }
     }
 

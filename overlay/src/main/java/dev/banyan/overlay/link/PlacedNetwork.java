@@ -43,8 +43,8 @@ public final class PlacedNetwork implements EmulatedNetwork {
                         matrix.indexOf(place)
                                 .orElseThrow(() -> section.bad(
                                         ConfigUtil.joinPath("places", node),
-                                        "must be a place of the table of cities, or of the matrix if one is set, was '"
-                                                + place + "'"))));
+                                        "must be a city in the built-in table, or a name in the latency"
+                                                + " matrix if one is set, was '" + place + "'"))));
         return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.HIGHEST, "uplink"));
     }
 
@@ -57,7 +57,8 @@ public final class PlacedNetwork implements EmulatedNetwork {
             return MatrixFile.read(Path.of(file));
         } catch (IllegalArgumentException e) {
             throw section.bad(
-                    "matrix", "must be a file with a matrix of round trips, was '" + file + "': " + e.getMessage());
+                    "matrix",
+                    "must be a file with a matrix of round-trip times, was '" + file + "': " + e.getMessage());
         }
     }
 

@@ -138,7 +138,8 @@ final class EffectRunner implements StreamHost {
         events.accept(effect);
         shell.failSubscription(
                 effect.subscription(),
-                "it was too slow for " + effect.stream() + ", and its policy is to be disconnected then");
+                "the subscriber was too slow for " + effect.stream()
+                        + ", and its policy for slow subscribers is to disconnect");
     }
 
     @Override

@@ -27,7 +27,7 @@ final class FrameIn {
     private void need(int bytes, String what) throws LiveFormatException {
         if (in.readableBytes() < bytes) {
             throw new LiveFormatException(
-                    "a frame about live streams ends at its byte " + in.writerIndex() + ", within: " + what);
+                    "a topic frame is truncated at byte " + in.writerIndex() + ", in the " + what);
         }
     }
 
@@ -44,7 +44,7 @@ final class FrameIn {
     boolean flag(String what) throws LiveFormatException {
         int value = u8(what);
         if (value > 1) {
-            throw new LiveFormatException("the flag for the " + what + " is " + value + ", neither 0 nor 1");
+            throw new LiveFormatException("the " + what + " flag is " + value + "; expected 0 or 1");
         }
         return value == 1;
     }
@@ -52,7 +52,7 @@ final class FrameIn {
     <T> T oneOf(String what, List<T> values) throws LiveFormatException {
         int code = u8(what);
         if (code >= values.size()) {
-            throw new LiveFormatException("the " + what + " is " + code + ", which is unknown");
+            throw new LiveFormatException("the " + what + " has the unknown value " + code);
         }
         return values.get(code);
     }
@@ -60,7 +60,7 @@ final class FrameIn {
     long number(String what, long min, long max) throws LiveFormatException {
         long value = number(what);
         if (value < min || value > max) {
-            throw new LiveFormatException("the " + what + " is " + value + ", not " + min + " to " + max);
+            throw new LiveFormatException("the " + what + " is " + value + "; expected " + min + " to " + max);
         }
         return value;
     }
@@ -83,7 +83,7 @@ final class FrameIn {
         int most = in.readableBytes() / entryBytesMin;
         if (count > most) {
             throw new LiveFormatException(
-                    "the " + what + " is " + count + ", and the rest of the frame has room for " + most);
+                    "the " + what + " is " + count + ", but the rest of the frame has room for " + most);
         }
         return (int) count;
     }
@@ -95,18 +95,18 @@ final class FrameIn {
         try {
             text = utf8.decode(in.nioBuffer(in.readerIndex(), (int) bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new LiveFormatException("the " + what + " of " + bytes + " bytes is no UTF-8");
+            throw new LiveFormatException("the " + what + " (" + bytes + " bytes) is not valid UTF-8");
         }
         in.skipBytes((int) bytes);
         if (text.length() > charsMax) {
             throw new LiveFormatException(
-                    "the " + what + " has " + text.length() + " characters; the most is " + charsMax);
+                    "the " + what + " has " + text.length() + " characters; at most " + charsMax + " are allowed");
         }
         // Names enter our log, and a peer must not write lines into that.
         int control = indexOfControl(text);
         if (control >= 0) {
-            throw new LiveFormatException("the " + what + " has the control character " + (int) text.charAt(control)
-                    + " at index " + control);
+            throw new LiveFormatException("the " + what + " contains the control character "
+                    + (int) text.charAt(control) + " at index " + control);
         }
         return text;
     }

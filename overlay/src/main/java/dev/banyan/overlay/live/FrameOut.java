@@ -22,7 +22,7 @@ interface FrameOut {
     /** Bytes that a number takes. */
     static int numberBytes(long value) {
         if (value < 0 || value > NUMBER_MAX) {
-            throw new IllegalArgumentException("no number from 0 to " + NUMBER_MAX + ": " + value);
+            throw new IllegalArgumentException("the number must be 0 to " + NUMBER_MAX + ", was " + value);
         }
         return value < 1 << 6 ? 1 : value < 1 << 14 ? 2 : value < 1 << 30 ? 4 : 8;
     }

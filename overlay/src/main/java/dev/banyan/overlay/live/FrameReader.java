@@ -60,45 +60,47 @@ final class FrameReader {
             case FrameKinds.GRANT -> grant();
             case FrameKinds.GRANT_AHEAD -> grantAhead();
             case FrameKinds.REVOKE -> new LiveFrame.Revoke(alias());
-            case FrameKinds.INTEREST -> new LiveFrame.Interest(list("number of wishes", WISH_BYTES_MIN, this::wish));
+            case FrameKinds.INTEREST ->
+                new LiveFrame.Interest(list("number of topic interests", WISH_BYTES_MIN, this::wish));
             case FrameKinds.TOPIC_SYNCED -> new LiveFrame.TopicSynced(topic());
             case FrameKinds.FLOORS ->
-                new LiveFrame.Floors(term(), list("number of floors", FLOOR_BYTES_MIN, this::floor));
-            case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("end of what is awaited"));
+                new LiveFrame.Floors(term(), list("number of low watermarks", FLOOR_BYTES_MIN, this::floor));
+            case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("awaited offset"));
             case FrameKinds.STRUCK -> new LiveFrame.Struck(departedMembers());
-            case FrameKinds.ENDED -> new LiveFrame.Ended(stream(), position("end of a stream"), endCause());
+            case FrameKinds.ENDED -> new LiveFrame.Ended(stream(), position("end offset of a stream"), endCause());
             case FrameKinds.FORGET -> new LiveFrame.Forget(stream(), endCause());
             case FrameKinds.IGNORED -> new LiveFrame.Ignored(alias());
             case FrameKinds.RESUMED -> new LiveFrame.Resumed(stream());
             case FrameKinds.DEMOTED -> new LiveFrame.Demoted(alias(), in.flag("demotion"));
             case FrameKinds.LEAVING -> new LiveFrame.Leaving(node());
-            default -> throw new LiveFormatException("a frame about live streams of the unknown kind " + kind);
+            default -> throw new LiveFormatException("unknown topic frame kind " + kind);
         };
     }
 
     private EndCause endCause() throws LiveFormatException {
-        return in.oneOf("cause of an end", FrameKinds.END_CAUSES);
+        return in.oneOf("cause of a stream's end", FrameKinds.END_CAUSES);
     }
 
     private LiveFrame streamTold() throws LiveFormatException {
         int alias = alias();
         StreamId stream = stream();
-        Position low = position("low");
-        Position last = position("last");
-        long have = offsetOrNone("have");
+        Position low = position("first position");
+        Position last = position("last position");
+        long have = offsetOrNone("end of the log");
         if (have >= 0 && last.offset() > have) {
-            throw new LiveFormatException("a message that ends at " + last.offset() + " in a log that ends at " + have);
+            throw new LiveFormatException(
+                    "the last message ends at offset " + last.offset() + ", beyond the end of the log at " + have);
         }
         return new LiveFrame.StreamTold(
-                alias, stream, low, last, have, offset("floor"), in.flag("place of the publisher"));
+                alias, stream, low, last, have, offset("low watermark"), in.flag("publisher location"));
     }
 
     private LiveFrame.Grant grant() throws LiveFormatException {
         int alias = alias();
-        long from = offset("begin of a grant");
-        long until = offset("end of a grant");
+        long from = offset("start of a credit range");
+        long until = offset("end of a credit range");
         if (until < from) {
-            throw new LiveFormatException("a grant for stream " + alias + " from " + from + " to " + until);
+            throw new LiveFormatException("invalid credit range for stream " + alias + ": " + from + " to " + until);
         }
         return new LiveFrame.Grant(alias, from, until);
     }
@@ -109,11 +111,11 @@ final class FrameReader {
     }
 
     private Part report() throws LiveFormatException {
-        boolean more = in.flag("rest of a report");
+        boolean more = in.flag("report continuation");
         int height = (int) in.number("height", 0, LiveFrame.Report.HEIGHT_MAX);
         LiveFrame report = new LiveFrame.Report(
                 height,
-                list("number of certificates", CERTIFICATE_BYTES_MIN, this::certificate),
+                list("number of membership records", CERTIFICATE_BYTES_MIN, this::certificate),
                 list("number of topics", AUDIENCE_BYTES_MIN, this::audience),
                 list("number of extents", EXTENT_BYTES_MIN, this::extent),
                 departedMembers());
@@ -125,7 +127,7 @@ final class FrameReader {
     }
 
     private Held held() throws LiveFormatException {
-        return new Held(alias(), position("low"), offsetOrNone("have"));
+        return new Held(alias(), position("first position"), offsetOrNone("end of the log"));
     }
 
     private TopicWish wish() throws LiveFormatException {
@@ -134,40 +136,40 @@ final class FrameReader {
 
     private LiveCertificate certificate() throws LiveFormatException {
         NodeId member = node();
-        long number = in.number("number of a parent", 1, OFFSET_MAX);
-        int state = in.u8("state of a certificate");
+        long number = in.number("number of the parent", 1, OFFSET_MAX);
+        int state = in.u8("state of a membership record");
         if (state > FrameKinds.GONE) {
-            throw new LiveFormatException("the state of a certificate is " + state + ", which is unknown");
+            throw new LiveFormatException("the state of a membership record has the unknown value " + state);
         }
         Optional<NodeId> parent = state == FrameKinds.ATTACHED ? Optional.of(node()) : Optional.empty();
         return new LiveCertificate(member, number, parent, state == FrameKinds.GONE);
     }
 
     private Audience audience() throws LiveFormatException {
-        return new Audience(topic(), members(), in.flag("patience of an audience"));
+        return new Audience(topic(), members(), in.flag("blocking subscriber"));
     }
 
     private Extent extent() throws LiveFormatException {
         int alias = alias();
-        long least = offsetOrNone("least extent");
-        Position most = position("most extent");
-        boolean published = in.flag("place of a publisher");
+        long least = offsetOrNone("lowest offset of an extent");
+        Position most = position("highest position of an extent");
+        boolean published = in.flag("publisher location");
         return new Extent(alias, least < 0 ? Extent.NOBODY : least, most, published, members());
     }
 
     private Departed departed() throws LiveFormatException {
         NodeId member = node();
         Departed.Cause cause = in.oneOf("cause of a departure", FrameKinds.DEPARTED_CAUSES);
-        Optional<StreamId> stream = in.flag("scope of a departure") ? Optional.of(stream()) : Optional.empty();
+        Optional<StreamId> stream = in.flag("departure scope") ? Optional.of(stream()) : Optional.empty();
         return new Departed(member, stream, cause);
     }
 
     private Floor floor() throws LiveFormatException {
-        return new Floor(alias(), offset("floor"), in.flag("frost of a floor"), members());
+        return new Floor(alias(), offset("low watermark"), in.flag("frozen low watermark"), members());
     }
 
     private RootTerm term() throws LiveFormatException {
-        return new RootTerm(node(), in.number("term of a root", 1, OFFSET_MAX));
+        return new RootTerm(node(), in.number("root term", 1, OFFSET_MAX));
     }
 
     private int members() throws LiveFormatException {
@@ -175,7 +177,7 @@ final class FrameReader {
     }
 
     private int alias() throws LiveFormatException {
-        return (int) in.number("number of a stream on the link", 1, Integer.MAX_VALUE);
+        return (int) in.number("stream alias", 1, Integer.MAX_VALUE);
     }
 
     private long offset(String what) throws LiveFormatException {
@@ -194,7 +196,7 @@ final class FrameReader {
     private StreamId stream() throws LiveFormatException {
         String topic = topic();
         NodeId publisher = node();
-        return new StreamId(topic, publisher, (int) in.number("number of a publisher", 1, Integer.MAX_VALUE));
+        return new StreamId(topic, publisher, (int) in.number("publisher number", 1, Integer.MAX_VALUE));
     }
 
     private String topic() throws LiveFormatException {
@@ -207,16 +209,16 @@ final class FrameReader {
     }
 
     private NodeId node() throws LiveFormatException {
-        String name = in.text("name of a node", NODE_CHARS_MAX);
+        String name = in.text("node name", NODE_CHARS_MAX);
         if (name.isBlank()) {
-            throw new LiveFormatException("the name of a node is blank");
+            throw new LiveFormatException("the node name is blank");
         }
-        long incarnation = in.i64("incarnation of a node");
+        long incarnation = in.i64("node incarnation");
         if (incarnation < 0) {
-            throw new LiveFormatException("the incarnation of a node is " + Long.toUnsignedString(incarnation)
-                    + "; the largest is " + Long.MAX_VALUE);
+            throw new LiveFormatException("the node incarnation is " + Long.toUnsignedString(incarnation)
+                    + "; the maximum is " + Long.MAX_VALUE);
         }
-        return new NodeId(name, incarnation, in.text("address of a node", NODE_CHARS_MAX));
+        return new NodeId(name, incarnation, in.text("node address", NODE_CHARS_MAX));
     }
 
     private interface Entry<T> {

@@ -74,8 +74,8 @@ public final class LiveCodec {
             return List.of(encode(frame, bytes, false));
         }
         if (bytes > REPORT_BYTES_MAX) {
-            throw new IllegalArgumentException("a frame of " + bytes + " bytes about live streams; the most is "
-                    + REPORT_BYTES_MAX + ": banyan.live.roster-limit is too large for names as long as these");
+            throw new IllegalArgumentException("a topic frame has " + bytes + " bytes; at most " + REPORT_BYTES_MAX
+                    + " are allowed: lower banyan.live.roster-limit or use shorter node names");
         }
         List<LiveFrame> parts = new FrameSplitter(payloadLimitBytes).split(frame);
         List<ByteBuf> payloads = new ArrayList<>(parts.size());
@@ -111,18 +111,18 @@ public final class LiveCodec {
     public static DataHeader readDataHeader(ByteBuf payload) throws LiveFormatException {
         int bytes = payload.readableBytes() - DATA_HEADER_BYTES;
         if (bytes < 1) {
-            throw new LiveFormatException(
-                    "a data frame of " + payload.readableBytes() + " bytes; the least is " + (DATA_HEADER_BYTES + 1));
+            throw new LiveFormatException("a data frame has " + payload.readableBytes() + " bytes; at least "
+                    + (DATA_HEADER_BYTES + 1) + " are required");
         }
         int alias = payload.readInt();
         long offset = payload.readLong();
         if (alias < 1) {
-            throw new LiveFormatException("data of stream " + Integer.toUnsignedString(alias)
-                    + "; streams have numbers from 1 to " + Integer.MAX_VALUE);
+            throw new LiveFormatException("data for stream alias " + Integer.toUnsignedString(alias)
+                    + "; aliases must be 1 to " + Integer.MAX_VALUE);
         }
         if (offset < 0 || offset > OFFSET_MAX - bytes) {
-            throw new LiveFormatException("data of stream " + alias + ": " + bytes + " bytes from offset "
-                    + Long.toUnsignedString(offset) + "; a stream ends at " + OFFSET_MAX);
+            throw new LiveFormatException("data for stream " + alias + ": " + bytes + " bytes at offset "
+                    + Long.toUnsignedString(offset) + " exceed the maximum offset " + OFFSET_MAX);
         }
         return new DataHeader(alias, offset);
     }

@@ -34,7 +34,7 @@ public final class LiveDecoder {
             return read.frame();
         }
         if (!(read.frame() instanceof LiveFrame.Report report)) {
-            throw new LiveFormatException("a frame of kind " + payload.getUnsignedByte(payload.readerIndex())
+            throw new LiveFormatException("unexpected frame of kind " + payload.getUnsignedByte(payload.readerIndex())
                     + " between the parts of a report");
         }
         Parts all = before == null ? new Parts() : before;
@@ -59,8 +59,8 @@ public final class LiveDecoder {
         void add(LiveFrame.Report part, int partBytes) throws LiveFormatException {
             bytes += partBytes;
             if (bytes > LiveCodec.REPORT_BYTES_MAX) {
-                throw new LiveFormatException(
-                        "a report of " + bytes + " bytes and more; the most is " + LiveCodec.REPORT_BYTES_MAX);
+                throw new LiveFormatException("a report has at least " + bytes + " bytes; at most "
+                        + LiveCodec.REPORT_BYTES_MAX + " are allowed");
             }
             certificates.addAll(part.certificates());
             topics.addAll(part.topics());

@@ -55,8 +55,8 @@ final class LiveLogs {
         if (log.scan.isCorrupt() && !log.complained) {
             log.complained = true;
             LOG.warn(
-                    "stream {} is no sequence of messages after {}: its publisher's node is broken or hostile; nothing of it is"
-                            + " delivered from there on",
+                    "stream {} is corrupt after {}: the publisher's node is faulty or malicious; no"
+                            + " further messages of this stream are delivered",
                     stream,
                     log.scan.last());
         }
@@ -77,7 +77,7 @@ final class LiveLogs {
     void appendReceived(StreamId stream, long handle, int skip) {
         ByteBuf bytes = received.remove(handle);
         if (bytes == null) {
-            throw new IllegalStateException("nothing was received as " + handle + " for " + stream);
+            throw new IllegalStateException("no data was received under handle " + handle + " for " + stream);
         }
         append(stream, bytes.skipBytes(skip));
     }
@@ -123,7 +123,7 @@ final class LiveLogs {
         }
         Log found = logs.get(stream);
         if (found == null) {
-            throw new IllegalStateException("no log of " + stream);
+            throw new IllegalStateException("no log for " + stream);
         }
         latestId = stream;
         latest = found;

@@ -77,7 +77,7 @@ public final class LiveShell implements LiveStreams {
     private boolean runScheduled;
     private boolean leaving;
     private boolean closed;
-    private String closeReason = "this node has left the group, or is about to";
+    private String closeReason = "this node has left the group or is leaving it";
 
     /** A node without neighbours, publishers and subscriptions. */
     public LiveShell(Wiring wiring) {
@@ -225,7 +225,8 @@ public final class LiveShell implements LiveStreams {
                 control(port, frame.payload());
             }
         } catch (LiveFormatException e) {
-            port.link.fail(LinkReason.MALFORMED_FRAME, "live frame of " + port.peer() + ": " + e.getMessage());
+            port.link.fail(
+                    LinkReason.MALFORMED_FRAME, "invalid topic frame from " + port.peer() + ": " + e.getMessage());
         }
         return true;
     }
@@ -277,7 +278,7 @@ public final class LiveShell implements LiveStreams {
     /** The node leaves: publishers are closed. The owner hears when all that they had to say is in the logs. */
     public void closePublishers() {
         leaving = true;
-        applications.publishers().forEach(publisher -> publisher.finish("this node leaves the group"));
+        applications.publishers().forEach(publisher -> publisher.finish("this node is leaving the group"));
         later(this::lookAtPublishers);
     }
 
@@ -330,7 +331,7 @@ public final class LiveShell implements LiveStreams {
         try {
             wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has stopped: nothing is done after {}", Durations.text(delay));
+            LOG.debug("the event loop has stopped; dropped a task with a delay of {}", Durations.text(delay));
         }
     }
 

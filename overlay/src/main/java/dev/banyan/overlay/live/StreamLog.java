@@ -183,8 +183,8 @@ final class StreamLog {
 
     private void requireHeld(long from, int bytes) {
         if (count == 0 || from < segment(0).offset || from + bytes > end) {
-            throw new IllegalStateException("the log does not hold " + bytes + " bytes from " + from + "; it holds "
-                    + (count == 0 ? "nothing before " : segment(0).offset + " to ") + end);
+            throw new IllegalStateException("the log does not contain " + bytes + " bytes at offset " + from
+                    + "; it contains " + (count == 0 ? "nothing before " : segment(0).offset + " to ") + end);
         }
     }
 

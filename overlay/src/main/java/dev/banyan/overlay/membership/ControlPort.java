@@ -49,12 +49,12 @@ final class ControlPort {
             }
             return Optional.of(
                     answered
-                            ? address
-                                    + " speaks TLS and this node does not: set banyan.security.certificate, key and trusted"
-                                    + " here, with a certificate of the authority that the cluster trusts"
-                            : address
-                                    + " does not speak TLS and this node does: all nodes of a cluster have certificates"
-                                    + " (banyan.security.certificate, key and trusted) or none has");
+                            ? address + " uses TLS and this node does not: set banyan.security.certificate,"
+                                    + " key and trusted on this node, with a certificate from a CA that the"
+                                    + " cluster trusts"
+                            : address + " does not use TLS and this node does: set"
+                                    + " banyan.security.certificate, key and trusted on all nodes of the"
+                                    + " cluster or on none");
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             return Optional.empty();
         }

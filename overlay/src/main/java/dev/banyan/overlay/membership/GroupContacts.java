@@ -56,7 +56,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         public MembersTold {
             members = List.copyOf(members);
             if (members.size() > TOLD_MAX) {
-                throw new IllegalArgumentException(members.size() + " members, at most " + TOLD_MAX + " are told");
+                throw new IllegalArgumentException(members.size() + " members; at most " + TOLD_MAX + " are allowed");
             }
         }
     }

@@ -66,7 +66,7 @@ public final class LastingRef<T> {
 
     /** What is told from now on waits; returns who was behind it, whose mailbox has all that was told before. */
     public synchronized ActorRef<T> hold() {
-        ActorRef<T> former = Objects.requireNonNull(actor, name + " has no actor to take the mail from");
+        ActorRef<T> former = Objects.requireNonNull(actor, name + " has no current actor");
         actor = null;
         return former;
     }

@@ -378,7 +378,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
         @Override
         public void down(MembershipEffect.Down effect) {
-            getContext().getLog().info("downs {}", effect.addresses());
+            getContext().getLog().info("downing {}", effect.addresses());
             effect.addresses().forEach(address -> cluster.manager().tell(new Down(addressOf(address))));
         }
 

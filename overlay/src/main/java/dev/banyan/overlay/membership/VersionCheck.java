@@ -31,7 +31,7 @@ public final class VersionCheck extends JoinConfigCompatChecker {
         }
         return new Invalid(seq(WireVersions.OWN
                 .obstacle("this cluster", WireVersions.UNTOLD, "the node")
-                .orElse("it does not say which protocol it speaks: upgrade it")));
+                .orElse("the node does not report its protocol version: upgrade it")));
     }
 
     private static Seq<String> seq(String one) {

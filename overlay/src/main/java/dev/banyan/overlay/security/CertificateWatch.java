@@ -57,7 +57,8 @@ public final class CertificateWatch {
                 use(security);
             } catch (ConfigException e) {
                 LOG.error(
-                        "node {} keeps its former certificate, valid until {}: the files have changed and cannot be used: {}",
+                        "node {} continues to use its previous certificate, valid until {}: the changed"
+                                + " files are invalid: {}",
                         node,
                         tls.expiry().at(),
                         e.getMessage());
@@ -92,7 +93,7 @@ public final class CertificateWatch {
         obstacle = Optional.empty();
         warned = null;
         LOG.info(
-                "node {} has read its certificates, valid until {}; connections that begin from now on use them",
+                "node {} loaded its certificates, valid until {}; new connections use them",
                 node,
                 tls.expiry().at());
         warn();
@@ -115,8 +116,8 @@ public final class CertificateWatch {
                     expiry.at());
         } else {
             LOG.error(
-                    "node {}: the certificate of {} has expired at {}, so other nodes take no new connection of this one; renew"
-                            + " it",
+                    "node {}: the certificate of {} expired at {}, so other nodes reject new connections"
+                            + " with this node; renew it",
                     node,
                     expiry.subject(),
                     expiry.at());

@@ -50,9 +50,10 @@ final class Credentials {
         List<X509Certificate> chain = CertificateChain.of(key, own)
                 .orElseThrow(() -> security.unavailable(
                         "key",
-                        "must hold the private key of the certificate '" + files.certificate() + "', was '"
+                        "must contain the private key of the certificate '" + files.certificate() + "', was '"
                                 + files.key()
-                                + "', which is that of another; name the two files that were made together"));
+                                + "', which belongs to another certificate; use the key and certificate that were"
+                                + " issued together"));
         return new Credentials(security, files, key, chain, certificates(security, "trusted", files.trusted()));
     }
 
@@ -64,11 +65,11 @@ final class Credentials {
             if (!found.isEmpty()) {
                 return found;
             }
-            reason = "it has none";
+            reason = "no certificate found";
         } catch (IOException e) {
             reason = e.getMessage();
         }
-        throw security.unavailable(key, "must hold certificates in PEM, was '" + file + "': " + reason);
+        throw security.unavailable(key, "must contain PEM certificates, was '" + file + "': " + reason);
     }
 
     private static PrivateKey key(Section security, Path file) {
@@ -77,7 +78,7 @@ final class Credentials {
             return PemFile.read(file).key();
         } catch (IOException e) {
             throw security.unavailable(
-                    "key", "must hold a private key in PEM without a password, was '" + file + "': " + e.getMessage());
+                    "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());
         }
     }
 

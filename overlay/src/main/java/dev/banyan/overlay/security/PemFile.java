@@ -74,7 +74,7 @@ public record PemFile(Path file, List<Block> blocks) {
         }
         if (blocks.isEmpty()) {
             if (bytes.length == 0 || bytes[0] != SEQUENCE) {
-                throw new IOException("it has no line '-----BEGIN ...-----' with its end");
+                throw new IOException("no complete '-----BEGIN ...-----' block found");
             }
             blocks.add(new Block(BINARY, Base64.getEncoder().encodeToString(bytes)));
         }
@@ -112,30 +112,28 @@ public record PemFile(Path file, List<Block> blocks) {
                 .orElseThrow(() -> new IOException(
                         blocks.get(0).label().equals(BINARY)
                                 ? binary()
-                                : "it has no private key, only " + blocks.get(0).label()));
+                                : "no private key found, only " + blocks.get(0).label()));
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED")) {
-            throw new IOException(
-                    "the key has a password; write it without, for this user alone, with: (umask 077; openssl"
-                            + " pkey -in " + file + " -out " + file + ".plain)");
+            throw new IOException("the key is encrypted; write an unencrypted copy that only this user can read with:"
+                    + " (umask 077; openssl pkey -in " + file + " -out " + file + ".plain)");
         }
         if (block.label().startsWith("OPENSSH")) {
-            throw new IOException(
-                    "the key is in the form of OpenSSH; convert a copy of an RSA or ECDSA key with: ssh-keygen -p -N '' -m PKCS8 -f "
-                            + file + ".copy");
+            throw new IOException("the key is in OpenSSH format; convert a copy of an RSA or ECDSA key with: ssh-keygen"
+                    + " -p -N '' -m PKCS8 -f " + file + ".copy");
         }
         try {
             return PrivateKeyForm.read(block.label(), block.bytes());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
                     "the " + block.label() + " cannot be read: " + NodeTls.reason(e)
-                            + "; see whether OpenSSL can: openssl" + " pkey -noout -in " + file,
+                            + "; check it with: openssl pkey -noout -in " + file,
                     e);
         }
     }
 
     private String binary() {
-        return "it is binary; convert it, from PKCS#12 with: (umask 077; openssl pkcs12 -nodes -in " + file + " -out "
-                + file + ".pem), a key in DER with: (umask 077; openssl pkey -inform DER -in " + file + " -out " + file
+        return "the file is binary; convert PKCS#12 with: (umask 077; openssl pkcs12 -nodes -in " + file + " -out "
+                + file + ".pem), or a DER key with: (umask 077; openssl pkey -inform DER -in " + file + " -out " + file
                 + ".pem)";
     }
 }

@@ -47,7 +47,7 @@ final class PrivateKeyForm {
                 last = e;
             }
         }
-        throw new InvalidKeySpecException("it is no key of RSA, EC or Ed25519", last);
+        throw new InvalidKeySpecException("it is not an RSA, EC or Ed25519 key", last);
     }
 
     private static byte[] curve(byte[] sec1) throws InvalidKeySpecException {
@@ -60,7 +60,7 @@ final class PrivateKeyForm {
     /** What is in the next element, which must have this tag. */
     private static byte[] content(ByteBuffer der, int tag) throws InvalidKeySpecException {
         if (der.remaining() < 2 || (der.get() & 0xFF) != tag) {
-            throw new InvalidKeySpecException("it does not name its curve");
+            throw new InvalidKeySpecException("it does not specify its curve");
         }
         int length = der.get() & 0xFF;
         if (length > 0x80) {
@@ -71,7 +71,7 @@ final class PrivateKeyForm {
             }
         }
         if (length < 0 || length > der.remaining()) {
-            throw new InvalidKeySpecException("it is cut short");
+            throw new InvalidKeySpecException("it is truncated");
         }
         byte[] content = new byte[length];
         der.get(content);

@@ -46,7 +46,7 @@ record ProvenTls(SslProvider provider, TlsContexts links, TlsContexts control, N
             if (!OpenSsl.isAvailable()) {
                 throw security.bad(
                         "tls-library",
-                        "is openssl, which does not load here: " + OpenSsl.unavailabilityCause()
+                        "is openssl, which cannot be loaded on this machine: " + OpenSsl.unavailabilityCause()
                                 + "; set it to auto or jdk");
             }
             if (!credentials.suitOpenSsl()) {

@@ -21,21 +21,19 @@ final class Rehearsal {
         if (failure != null) {
             throw security.unavailable(
                     "certificate",
-                    "would be refused by other nodes: " + NodeTls.reason(failure) + "; '"
-                            + files.certificate() + "' must be valid today, belong to the key '"
-                            + files.key() + "', be for servers and clients, and be of an authority in '"
-                            + files.trusted() + "'");
+                    "would be rejected by other nodes: " + NodeTls.reason(failure) + "; '" + files.certificate()
+                            + "' must be currently valid, match the key '" + files.key()
+                            + "', allow server and client authentication, and be issued by a CA in '" + files.trusted()
+                            + "'");
         }
         Set<String> names = CertificateNames.ofPeer(dialling.engine().getSession());
         if (!names.contains(node)) {
             throw security.bad(
                     "certificate",
-                    "must name this node, '" + node + "', but '" + files.certificate() + "' names " + names
-                            + "; "
+                    "must name this node, '" + node + "', but '" + files.certificate() + "' names " + names + "; "
                             + qualified(names, node)
                                     .map(name -> "set banyan.name = \"" + name + "\", or ")
-                                    .orElse("")
-                            + "have one issued with DNS:" + node + " as its subject alternative name");
+                                    .orElse("") + "issue a certificate with the subject alternative name DNS:" + node);
         }
     }
 

@@ -48,8 +48,8 @@ public record SecuritySettings(Optional<Files> credentials, Library library, boo
             if (section.optionalPath(key).isEmpty()) {
                 throw section.bad(
                         key,
-                        "must be a PEM file where one of certificate, key and trusted is set, was ''; set all three, or"
-                                + " none for channels without encryption");
+                        "must be a PEM file if any of certificate, key and trusted is set, was ''; set all"
+                                + " three, or none to disable TLS");
             }
         }
         return Optional.of(new Files(files.get(0), files.get(1), files.get(2)));

@@ -6,6 +6,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.config.Durations;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,8 +130,8 @@ public final class QuestionDesk {
      */
     public <Q, A> Questions<Q, A> questions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
         if (topic.startsWith(RESERVED)) {
-            throw new OverlayException("the name of questions " + topic + " begins with " + RESERVED
-                    + ", as those do that nodes ask each other; choose another");
+            throw new OverlayException("the query name " + topic + " starts with the reserved prefix " + RESERVED
+                    + "; choose another name");
         }
         return reserved(topic, questions, answers);
     }
@@ -140,7 +141,7 @@ public final class QuestionDesk {
         try {
             return new TypedQuestions<>(Entry.requireTable(topic), questions, answers, this);
         } catch (IllegalArgumentException e) {
-            throw new OverlayException("there can be no such questions: " + e.getMessage(), e);
+            throw new OverlayException("invalid query name: " + e.getMessage(), e);
         }
     }
 
@@ -159,13 +160,13 @@ public final class QuestionDesk {
 
     CompletableFuture<Gathered> ask(String topic, Value question, Duration atMost, List<String> to) {
         if (atMost.toMillis() < 1 || atMost.compareTo(LONGEST) > 0) {
-            throw new OverlayException(
-                    "answers can be waited for between 1 ms and 1 hour, not " + atMost.toMillis() + " ms");
+            throw new OverlayException("the query timeout must be between 1 ms and 1 h, was " + Durations.text(atMost));
         }
         Collection<String> members = group.members();
         List<String> names = group.named(to);
         if (String.join("", names).length() > NAMES_CHARS_MAX) {
-            throw new OverlayException(names.size() + " members are too many to be named; ask all");
+            throw new OverlayException(
+                    "the list of " + names.size() + " members is too long for a query; query all members instead");
         }
         long id = ThreadLocalRandom.current().nextLong();
         Waiting waiting = new Waiting(names.isEmpty() ? members : names, new TreeMap<>(), new CompletableFuture<>());
@@ -184,8 +185,7 @@ public final class QuestionDesk {
 
     void answer(String topic, Answerer answerer) {
         if (answerers.putIfAbsent(topic, answerer) != null) {
-            throw new OverlayException(
-                    "somebody at this node answers questions of " + topic + " already; end that first");
+            throw new OverlayException("this node already has a responder for query " + topic + "; close it first");
         }
     }
 
@@ -207,7 +207,7 @@ public final class QuestionDesk {
             answer = answerer.answer(question);
         } catch (RejectedExecutionException e) {
             answer = CompletableFuture.failedFuture(
-                    new OverlayException("more than " + WAITING_MAX + " questions are waiting for an answer"));
+                    new OverlayException("more than " + WAITING_MAX + " queries are waiting for a response"));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -216,10 +216,10 @@ public final class QuestionDesk {
             if (cause == null) {
                 group.answered(id, value);
             } else if (cause instanceof OverlayException) {
-                LOG.warn("a question of {} has no answer here: {}", topic, cause.getMessage());
+                LOG.warn("the responder for query {} failed: {}", topic, cause.getMessage());
                 group.failed(id, printable(String.valueOf(cause.getMessage())));
             } else {
-                LOG.warn("a question of {} has no answer here", topic, cause);
+                LOG.warn("the responder for query {} failed", topic, cause);
                 // The message of an application's exception may contain secrets.
                 group.failed(id, "the responder threw " + cause.getClass().getName() + "; see that node's log");
             }

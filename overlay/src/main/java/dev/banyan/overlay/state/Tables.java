@@ -73,8 +73,8 @@ public final class Tables {
      */
     public <T> StateTable<T> table(String name, TopicCodec<T> codec) {
         if (name.startsWith(RESERVED)) {
-            throw new OverlayException("the name of table " + name + " begins with " + RESERVED
-                    + ", as those do that nodes use themselves; choose another");
+            throw new OverlayException("the table name " + name + " starts with the reserved prefix " + RESERVED
+                    + "; choose another name");
         }
         return reserved(name, codec);
     }
@@ -84,7 +84,7 @@ public final class Tables {
         try {
             return new SharedTable<>(Entry.requireTable(name), codec, this);
         } catch (IllegalArgumentException e) {
-            throw new OverlayException("group " + group + " can have no such table: " + e.getMessage(), e);
+            throw new OverlayException("invalid table name in group " + group + ": " + e.getMessage(), e);
         }
     }
 
@@ -183,7 +183,8 @@ public final class Tables {
         }
         warnedNanos = now;
         LOG.warn(
-                "group {}: this node has no room for the value of {} in table {}; raise banyan.state.memory",
+                "group {}: dropped the value of {} in table {} because the state memory is full; raise"
+                        + " banyan.state.memory",
                 group,
                 entry.owner(),
                 entry.table());

@@ -41,7 +41,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
-        Value asked = desk.checked(questions.encode(question, aQuestion()), has -> "the question has " + has);
+        Value asked = desk.checked(questions.encode(question, aQuestion()), has -> "the query has " + has);
         return desk.ask(topic, asked, atMost, members).thenApply(this::read);
     }
 
@@ -56,7 +56,8 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
                 without.add(member);
             } else {
                 try {
-                    byMember.put(member, answers.decode(value.get(), "the answer of " + member + " to " + aQuestion()));
+                    byMember.put(
+                            member, answers.decode(value.get(), "the response of " + member + " to " + aQuestion()));
                 } catch (OverlayException e) {
                     LOG.warn("{}", e.getMessage());
                     failures.put(member, String.valueOf(e.getMessage()));
@@ -68,7 +69,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
     }
 
     private String aQuestion() {
-        return "a question of " + topic;
+        return "query " + topic;
     }
 
     @Override
@@ -90,7 +91,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
     }
 
     private Optional<Value> written(A answer) {
-        return Optional.of(
-                desk.checked(answers.encode(answer, "an answer to " + aQuestion()), has -> "the answer has " + has));
+        return Optional.of(desk.checked(
+                answers.encode(answer, "the response to " + aQuestion()), has -> "the response has " + has));
     }
 }

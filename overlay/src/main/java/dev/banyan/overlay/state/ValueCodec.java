@@ -43,7 +43,7 @@ final class ValueCodec<T> {
             return codec.decode(ByteBuffer.wrap(value.bytes().clone()));
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
-                    what + " cannot be decoded: " + e.getMessage() + "; do all members use the same codec?", e);
+                    what + " cannot be decoded: " + e.getMessage() + "; check that all members use the same codec", e);
         }
     }
 }

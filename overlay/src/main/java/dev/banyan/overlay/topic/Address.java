@@ -31,7 +31,9 @@ final class Address {
             return headers.with(HEADER, String.join(",", receivers));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
-                    "the receivers of a message count as a header, so it is not published: " + e.getMessage(), e);
+                    "the message was not published because its recipient list does not fit into the headers: "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -47,8 +47,8 @@ final class Audience {
     }
 
     private OverlayException refusal(int count, String when) {
-        return new OverlayException("topic " + topic + " has " + members + " of the " + count
-                + " subscribing members that are awaited, " + when);
+        return new OverlayException(
+                "topic " + topic + " has " + members + " of the " + count + " required subscribing members, " + when);
     }
 
     /** So many members subscribe. */

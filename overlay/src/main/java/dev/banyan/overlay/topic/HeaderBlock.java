@@ -42,9 +42,9 @@ final class HeaderBlock {
         Map<String, byte[]> values = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             int nameBytes = Short.toUnsignedInt(
-                    take(body, Short.BYTES, "the length of a header's name").getShort());
+                    take(body, Short.BYTES, "the length of a header name").getShort());
             String name = StandardCharsets.UTF_8
-                    .decode(take(body, nameBytes, "a header's name"))
+                    .decode(take(body, nameBytes, "a header name"))
                     .toString();
             long valueBytes = Integer.toUnsignedLong(
                     take(body, Integer.BYTES, "the length of header " + name).getInt());
@@ -52,7 +52,7 @@ final class HeaderBlock {
             byte[] bytes = new byte[value.remaining()];
             value.get(bytes);
             if (values.put(name, bytes) != null) {
-                throw new BadMessageException("header " + name + " twice");
+                throw new BadMessageException("duplicate header " + name);
             }
         }
         try {
@@ -64,8 +64,8 @@ final class HeaderBlock {
 
     private static ByteBuffer take(ByteBuffer body, long bytes, String what) throws BadMessageException {
         if (bytes > Math.min(body.remaining(), Headers.BYTES_MAX)) {
-            throw new BadMessageException(bytes + " bytes for " + what + " where the body has " + body.remaining()
-                    + " and headers at most " + Headers.BYTES_MAX);
+            throw new BadMessageException(what + " needs " + bytes + " bytes, but the body has " + body.remaining()
+                    + " left and headers are limited to " + Headers.BYTES_MAX);
         }
         ByteBuffer taken = body.slice(body.position(), (int) bytes);
         body.position(body.position() + (int) bytes);

@@ -70,7 +70,10 @@ final class ListenerSubscription<T> implements Subscription {
             }
             end(null);
         } catch (RuntimeException | Error e) {
-            LOG.warn("a subscription to topic {} ends, since it or its listener has failed", wiring.topic(), e);
+            LOG.warn(
+                    "a subscription to topic {} ended because the subscription or its listener failed",
+                    wiring.topic(),
+                    e);
             end(e);
         }
     }

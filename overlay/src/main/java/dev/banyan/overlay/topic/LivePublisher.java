@@ -86,11 +86,10 @@ final class LivePublisher<T> implements Publisher<T> {
         try {
             OutgoingMessage message = encode(value, headers);
             if (!add(message, receipt)) {
-                throw new OverlayException(
-                        "no room for " + message.bytes() + " bytes in the buffer of publisher " + name()
-                                + ", so they are not published: wait for receipts, use the sink, or raise"
-                                + " banyan.topic.publish-buffer, now "
-                                + wiring.settings().publishBufferBytes());
+                throw new OverlayException("cannot publish " + message.bytes() + " bytes: the buffer of publisher "
+                        + name() + " is full; wait for acknowledgements, use the sink, or raise"
+                        + " banyan.topic.publish-buffer (currently "
+                        + wiring.settings().publishBufferBytes() + ")");
             }
         } catch (OverlayException e) {
             return CompletableFuture.failedFuture(e);
@@ -245,8 +244,8 @@ final class LivePublisher<T> implements Publisher<T> {
 
     private void checkReceiptRoom() {
         if (receipts.size() >= receiptsMax()) {
-            throw new OverlayException("publisher " + name() + " waits for " + receipts.size()
-                    + " receipts, so nothing more is published: wait for some of them, use the flow, or raise"
+            throw new OverlayException("cannot publish: publisher " + name() + " has " + receipts.size()
+                    + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
                     + " banyan.live.receipt-limit");
         }
     }
@@ -294,9 +293,9 @@ final class LivePublisher<T> implements Publisher<T> {
             long now = wiring.runtime().nanoClock().getAsLong();
             fail(
                     receipts.takeOverdue(now),
-                    waiting -> new OverlayException("no receipt " + ack + " for message " + waiting.number()
+                    waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
                             + " of publisher " + name() + " within " + Durations.text(timeout)
-                            + "; it is published, and may still reach all"));
+                            + "; the message was published and may still reach all subscribers"));
             timerRuns = !receipts.isIdle();
             if (timerRuns) {
                 wiring.runtime().timer().after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
@@ -319,7 +318,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Once: whoever asks later still hears of what came first. */
     private void over(String why) {
         over = Optional.of(why);
-        audience.ended("nothing more is published: " + why);
+        audience.ended("the publisher has stopped: " + why);
         awaitingEnd.forEach(Runnable::run);
         awaitingEnd.clear();
         wakeWhoAwaitsRoom();
@@ -335,7 +334,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private OverlayException refusal(String why) {
-        return new OverlayException("publisher " + name() + " publishes nothing more: " + why + "; open another");
+        return new OverlayException("publisher " + name() + " has stopped: " + why + "; open a new one");
     }
 
     private String name() {

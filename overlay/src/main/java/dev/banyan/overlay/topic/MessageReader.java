@@ -192,8 +192,8 @@ final class MessageReader {
         micros = (long) LONG.get(header, at + Integer.BYTES);
         bodyBytes = MessageFormat.bodyBytes(lengthWord);
         if (bodyBytes > MessageFormat.BODY_BYTES_MAX) {
-            throw new BadMessageException(
-                    "a body of " + bodyBytes + " bytes; at most " + MessageFormat.BODY_BYTES_MAX + " are allowed");
+            throw new BadMessageException("the message body has " + bodyBytes + " bytes; at most "
+                    + MessageFormat.BODY_BYTES_MAX + " are allowed");
         }
         inBody = true;
         passedBytes = 0;

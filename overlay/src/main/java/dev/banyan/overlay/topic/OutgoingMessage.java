@@ -27,16 +27,15 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
             encoded = codec.encode(value);
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
-                    "a value cannot be encoded for topic " + wiring.topic() + ", so it is not published: "
-                            + e.getMessage(),
+                    "cannot publish to topic " + wiring.topic() + ": the value cannot be encoded: " + e.getMessage(),
                     e);
         }
         byte[] block = HeaderBlock.encode(headers);
         long bytes = (long) MessageFormat.HEADER_BYTES + block.length + encoded.remaining();
         if (bytes > wiring.settings().messageBytesMax()) {
-            throw new OverlayException("a message of " + bytes + " bytes is too long for topic " + wiring.topic()
-                    + ", so it is not published: at most " + wiring.settings().messageBytesMax()
-                    + ", a quarter of banyan.live.window; raise that at all members, or send a file");
+            throw new OverlayException("cannot publish to topic " + wiring.topic() + ": the message has " + bytes
+                    + " bytes and the limit is " + wiring.settings().messageBytesMax()
+                    + ", a quarter of banyan.live.window; raise that setting on all members, or send a file");
         }
         return new OutgoingMessage(block, encoded, (int) bytes);
     }

@@ -117,7 +117,7 @@ final class Reception<T> {
                 return missing(reading, reader.number(), Delivery.Gap.Reason.NO_ROOM);
             }
         } catch (BadMessageException e) {
-            throw bad(reading, reader.number() + 1, "is none", e);
+            throw bad(reading, reader.number() + 1, "is malformed", e);
         }
         current = null;
         return null;
@@ -153,7 +153,7 @@ final class Reception<T> {
     private OverlayException bad(Reading reading, long number, String what, Exception cause) {
         return new OverlayException(
                 "message " + number + " of publisher " + reading.publisher + " on topic " + reading.stream.topic() + " "
-                        + what + ": " + cause.getMessage() + "; do all members use the same codec?",
+                        + what + ": " + cause.getMessage() + "; check that all members use the same codec",
                 cause);
     }
 

@@ -49,7 +49,7 @@ public record TopicSettings(
         if (unfinished < message) {
             throw topic.bad(
                     "unfinished-limit",
-                    "must not be less than the longest message, a quarter of banyan.live.window (" + live.windowBytes()
+                    "must be at least the maximum message size, a quarter of banyan.live.window (" + live.windowBytes()
                             + " bytes), was " + unfinished);
         }
         return new TopicSettings(

@@ -69,7 +69,7 @@ public final class Topics {
             StreamId.checkedTopic(name);
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
-                    "'" + name + "' is no name for a topic of group " + group + ": " + e.getMessage(), e);
+                    "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
         return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees), codec);
     }

@@ -31,6 +31,6 @@ class HostsTest {
     void refusesWhatIsNoHost(String text) {
         assertThatThrownBy(() -> Hosts.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("no host: '" + text + "'");
+                .hasMessage("invalid host '" + text + "'");
     }
 }

@@ -130,7 +130,7 @@ class LinkServiceTest {
             assertThat(tooLong.refCnt()).isZero();
             ByteBuf noRoom = Unpooled.buffer().writeInt(7);
             assertThatThrownBy(() -> dialled.link().send(FrameTypes.STREAM_FIRST, noRoom, List.of()))
-                    .hasMessageContaining("without room for a header");
+                    .hasMessageContaining("no room for a frame header");
             assertThat(noRoom.refCnt()).isZero();
         }
     }
@@ -265,7 +265,7 @@ class LinkServiceTest {
             a.service.dial(old.address(), TestLinks.id("old"), "g", TREE, dialled);
             old.answer(FrameTypes.REFUSED, new CBORMapper().writeValueAsBytes(refused));
             assertThat(dialled.end().cause())
-                    .contains("old at 10.0.0.7:7350 runs a Banyan that is too old for a at ")
+                    .contains("old at 10.0.0.7:7350 runs a Banyan version that is too old for a at ")
                     .endsWith("upgrade it");
         }
     }

@@ -103,7 +103,7 @@ class LinkTlsTest {
                 Node b = new Node("b", "", authority.tls("b", "auto"))) {
             LinkEnd end = impostor.dial(b, TREE).end();
             assertThat(end.reason()).isEqualTo(LinkReason.WRONG_CERTIFICATE);
-            assertThat(end.cause()).contains("says it is c", "[a]");
+            assertThat(end.cause()).contains("identifies itself as c", "[a]");
             assertThat(b.offers).isEmpty();
             assertThat(ends(b, LinkReason.WRONG_CERTIFICATE)).isEqualTo(1);
         }
@@ -115,7 +115,7 @@ class LinkTlsTest {
                 Node impostor = new Node("c", "", authority.tls("b", "auto"))) {
             LinkEnd end = a.dial(impostor, TREE).end();
             assertThat(end.reason()).isEqualTo(LinkReason.WRONG_CERTIFICATE);
-            assertThat(end.cause()).contains("says it is c", "[b]");
+            assertThat(end.cause()).contains("identifies itself as c", "[b]");
         }
     }
 

@@ -142,7 +142,7 @@ class LiveCodecTest {
         for (int i = 0; i < LiveCodec.REPORT_BYTES_MAX / part.readableBytes(); i++) {
             assertThat(decoder.decode(part)).isNull();
         }
-        assertRefused(part, "the most is 33554432");
+        assertRefused(part, "at most 33554432 are allowed");
     }
 
     @Test
@@ -194,24 +194,26 @@ class LiveCodecTest {
     @Test
     void absurdNumbersAreNamed() {
         long tooFar = LiveCodec.OFFSET_MAX + 1;
-        assertRefused(frame(0), "unknown kind 0");
-        assertRefused(frame(FrameKinds.REVOKE, 0), "number of a stream on the link is 0, not 1 to 2147483647");
+        assertRefused(frame(0), "unknown topic frame kind 0");
+        assertRefused(frame(FrameKinds.REVOKE, 0), "stream alias is 0; expected 1 to 2147483647");
         assertRefused(frame(FrameKinds.REVOKE, 1L << 31), "is 2147483648");
-        assertRefused(frame(FrameKinds.GRANT, 1, 5, 4), "a grant for stream 1 from 5 to 4");
-        assertRefused(frame(FrameKinds.GRANT, 1, 5, tooFar), "end of a grant is " + tooFar);
-        assertRefused(frame(FrameKinds.POSITIONS, 1 << 29, 1), "number of positions is 536870912, and the rest");
-        assertRefused(frame(FrameKinds.POSITIONS, 1, 1, tooFar, 0, 0), "low is " + tooFar);
+        assertRefused(frame(FrameKinds.GRANT, 1, 5, 4), "invalid credit range for stream 1: 5 to 4");
+        assertRefused(frame(FrameKinds.GRANT, 1, 5, tooFar), "end of a credit range is " + tooFar);
+        assertRefused(frame(FrameKinds.POSITIONS, 1 << 29, 1), "number of positions is 536870912, but the rest");
+        assertRefused(frame(FrameKinds.POSITIONS, 1, 1, tooFar, 0, 0), "first position is " + tooFar);
         assertRefused(frame(FrameKinds.POSITIONS, 1, 1, 0, 0, tooFar + 1), "have is " + (tooFar + 1));
-        assertRefused(frame(FrameKinds.DEMOTED, 1, 2), "the flag for the demotion is 2");
-        assertRefused(frame(FrameKinds.REPORT, 2), "rest of a report is 2");
+        assertRefused(frame(FrameKinds.DEMOTED, 1, 2), "the demotion flag is 2");
+        assertRefused(frame(FrameKinds.REPORT, 2), "report continuation flag is 2");
         assertRefused(frame(FrameKinds.REPORT, 0, 256, 0, 0, 0, 0), "height is 256, not 0 to 255");
-        assertRefused(frame(FrameKinds.REPORT, 0, 0, 0, 0, 1, 1, 8, 1, tooFar, 0), "most extent is " + tooFar);
+        assertRefused(
+                frame(FrameKinds.REPORT, 0, 0, 0, 0, 1, 1, 8, 1, tooFar, 0),
+                "highest position of an extent is " + tooFar);
         assertRefused(frame(FrameKinds.TOPIC_SYNCED, 601), "the topic is 601, not 0 to 600");
-        assertRefused(frame(FrameKinds.TOPIC_SYNCED, 1, ' '), "a topic must have 1 to 200 characters");
+        assertRefused(frame(FrameKinds.TOPIC_SYNCED, 1, ' '), "a topic name must have 1 to 200 characters");
         assertRefused(raw(FrameKinds.TOPIC_SYNCED, 2, 'a', '\n'), "control character 10 at index 1");
-        assertRefused(raw(FrameKinds.TOPIC_SYNCED, 1, 0xC3), "the topic of 1 bytes is no UTF-8");
-        assertRefused(raw(FrameKinds.LEAVING, 1, ' '), "the name of a node is blank");
-        assertRefused(raw(FrameKinds.LEAVING, 1, 'n', 255, 0, 0, 0, 0, 0, 0, 0, 0), "incarnation of a node is 1837");
+        assertRefused(raw(FrameKinds.TOPIC_SYNCED, 1, 0xC3), "the topic (1 bytes) is not valid UTF-8");
+        assertRefused(raw(FrameKinds.LEAVING, 1, ' '), "the node name is blank");
+        assertRefused(raw(FrameKinds.LEAVING, 1, 'n', 255, 0, 0, 0, 0, 0, 0, 0, 0), "node incarnation is 1837");
     }
 
     @Test
@@ -220,7 +222,7 @@ class LiveCodecTest {
                         new LiveFrame.Ended(LiveFrameSamples.STREAM, Position.START, EndCause.LOST), VERSION)
                 .get(0);
         ended.setByte(ended.writerIndex() - 1, 2);
-        assertRefused(ended, "the cause of an end is 2, which is unknown");
+        assertRefused(ended, "the cause of a stream's end has the unknown value 2");
     }
 
     @Test
@@ -231,7 +233,7 @@ class LiveCodecTest {
                                         1, LiveFrameSamples.STREAM, Position.START, new Position(1, 8), 7, 0, false),
                                 VERSION)
                         .get(0),
-                "a message that ends at 8 in a log that ends at 7");
+                "the last message ends at offset 8, beyond the end of the log at 7");
     }
 
     @Test
@@ -260,13 +262,13 @@ class LiveCodecTest {
 
     @Test
     void dataWithoutBytesOrWithAbsurdNumbersIsRefused() {
-        assertDataRefused(Unpooled.buffer(), "a data frame of 0 bytes; the least is 13");
-        assertDataRefused(data(1, 0, 0), "a data frame of 12 bytes");
-        assertDataRefused(data(0, 0, 1), "data of stream 0");
-        assertDataRefused(data(-1, 0, 1), "data of stream 4294967295");
-        assertDataRefused(data(1, -1, 1), "from offset 18446744073709551615");
-        assertDataRefused(data(1, LiveCodec.OFFSET_MAX, 1), "1 bytes from offset 1152921504606846976");
-        assertDataRefused(data(1, Long.MAX_VALUE, 1), "1 bytes from offset 9223372036854775807");
+        assertDataRefused(Unpooled.buffer(), "a data frame has 0 bytes; at least 13 are required");
+        assertDataRefused(data(1, 0, 0), "a data frame has 12 bytes");
+        assertDataRefused(data(0, 0, 1), "data for stream alias 0");
+        assertDataRefused(data(-1, 0, 1), "data for stream alias 4294967295");
+        assertDataRefused(data(1, -1, 1), "at offset 18446744073709551615");
+        assertDataRefused(data(1, LiveCodec.OFFSET_MAX, 1), "1 bytes at offset 1152921504606846976");
+        assertDataRefused(data(1, Long.MAX_VALUE, 1), "1 bytes at offset 9223372036854775807");
     }
 
     private static ByteBuf data(int alias, long offset, int bytes) {

@@ -98,8 +98,8 @@ class StreamLogTest {
         StreamLog log = new StreamLog(ALLOCATOR, 10);
         log.append(ALLOCATOR.directBuffer().writeZero(50));
 
-        assertThatThrownBy(() -> log.copy(5, 10)).hasMessageContaining("10 bytes from 5");
-        assertThatThrownBy(() -> log.slices(20, 41)).hasMessageContaining("41 bytes from 20");
+        assertThatThrownBy(() -> log.copy(5, 10)).hasMessageContaining("10 bytes at offset 5");
+        assertThatThrownBy(() -> log.slices(20, 41)).hasMessageContaining("41 bytes at offset 20");
         log.discard();
     }
 

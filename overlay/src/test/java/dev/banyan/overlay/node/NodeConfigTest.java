@@ -149,7 +149,7 @@ class NodeConfigTest {
                 .isEqualTo("/tmp/Übungen");
         Files.writeString(file, text, StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> NodeConfig.load(file, List.of()))
-                .hasMessageContaining("node.conf: line 2 is not in UTF-8; save the file as UTF-8");
+                .hasMessageContaining("node.conf: line 2 is not valid UTF-8; save the file as UTF-8");
         Files.writeString(file, "\uFEFF" + text, StandardCharsets.UTF_16LE);
         assertSays(() -> NodeConfig.load(file, List.of()), file + ": is in UTF-16LE; save it as UTF-8");
     }
@@ -184,10 +184,10 @@ class NodeConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "banyan.tree.fan-uot = 3 | banyan.tree.fan-uot: is no setting; did you mean banyan.tree.fan-out?",
-                "banyan.colour = red     | banyan.colour: is no setting",
-                "pekko.loglevel = INFO   | pekko: must be below banyan, as all settings are; did you mean banyan.pekko?",
-                "my.app = 1              | my: must be below banyan, as all settings are",
+                "banyan.tree.fan-uot = 3 | banyan.tree.fan-uot: unknown setting; did you mean banyan.tree.fan-out?",
+                "banyan.colour = red     | banyan.colour: unknown setting",
+                "pekko.loglevel = INFO   | pekko: must be inside the banyan section; did you mean banyan.pekko?",
+                "my.app = 1              | my: must be inside the banyan section",
                 "banyan.tree = 3         | banyan.tree: must be a section in braces, was 3",
                 "banyan.name.first = a   | banyan.name: must be a value, was {\"first\":\"a\"}"
             })
@@ -210,9 +210,9 @@ class NodeConfigTest {
                 "=8                      | --set: must be KEY=VALUE such as banyan.tree.fan-out=8, was '=8'",
                 "banyan..x=8             | --set: KEY must be names with dots between them, such as banyan.tree.fan-out, was"
                         + " 'banyan..x'",
-                "banyan.tree.fanout=8    | --set banyan.tree.fanout: banyan.tree.fanout: is no setting; did you mean"
+                "banyan.tree.fanout=8    | --set banyan.tree.fanout: banyan.tree.fanout: unknown setting; did you mean"
                         + " banyan.tree.fan-out?",
-                "pekko.loglevel=INFO     | --set pekko.loglevel: pekko: must be below banyan, as all settings are; did you mean"
+                "pekko.loglevel=INFO     | --set pekko.loglevel: pekko: must be inside the banyan section; did you mean"
                         + " banyan.pekko?",
                 "banyan.tree=8           | --set banyan.tree: banyan.tree: must be a section in braces, was 8",
                 "banyan.tree.fan-out=all | --set banyan.tree.fan-out: banyan.tree.fan-out: must be a whole number between 0 and"
@@ -236,18 +236,18 @@ class NodeConfigTest {
                 "group = \"\"              | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was ''",
                 "seed-nodes = [\"h:1\", h] | must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was 'h'",
                 "seed-nodes = [\"::1:73\"] | must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was '::1:73'",
-                "close-timeout = 10        | must be a duration above zero with its unit, such as 500ms or 2s, was 10",
-                "close-timeout = soon      | must be a duration above zero with its unit, such as 500ms or 2s, was 'soon'",
+                "close-timeout = 10        | must be a positive duration with a unit, such as 500ms or 2s, was 10",
+                "close-timeout = soon      | must be a positive duration with a unit, such as 500ms or 2s, was 'soon'",
                 "bulk.hot-bytes = lots     | must be a size between 0 bytes and 64 GiB, was 'lots'",
                 "link.up-limit = 40 MB     | must be a rate between 0bit and 1tbit per second, such as 400mbit or 1.5gbit, was '40"
                         + " MB'",
                 "light = perhaps           | must be on or off, was 'perhaps'",
                 "control.host = \"a b\"    | must be an IP address or a host name, was 'a b'",
-                "control.host = 0.0.0.0    | must be an address that peers reach, was '0.0.0.0'; to listen on all addresses, set"
-                        + " advertised-host beside it to the one that peers reach",
-                "link.host = \"::\"        | must be an address that peers reach, was '::'; to listen on all addresses, set"
-                        + " advertised-host beside it to the one that peers reach",
-                "link.advertised-host = 0  | must be an address that peers reach, was '0'",
+                "control.host = 0.0.0.0    | must be an address that other nodes can reach, was '0.0.0.0'; to listen on all addresses, also set"
+                        + " advertised-host to an address that other nodes can reach",
+                "link.host = \"::\"        | must be an address that other nodes can reach, was '::'; to listen on all addresses, also set"
+                        + " advertised-host to an address that other nodes can reach",
+                "link.advertised-host = 0  | must be an address that other nodes can reach, was '0'",
                 "link.host = 192.0.2.7     | must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was"
                         + " '192.0.2.7': nothing is encrypted without certificates, so whoever reaches the port can read what is"
                         + " sent and join; listen on a loopback address, set banyan.security.certificate, key and trusted, or set"

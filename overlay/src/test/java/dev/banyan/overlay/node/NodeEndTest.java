@@ -87,7 +87,7 @@ class NodeEndTest {
                         assertThat(detached.reason())
                                 // Whether the kernel tells a reset or an end depends on who looks first, a read or a
                                 // write.
-                                .containsPattern("(?i)reset|without a farewell")
+                                .containsPattern("(?i)reset|closed unexpectedly")
                                 .doesNotContain("left", "leaving", "another");
                     });
             assertThat(watch.farewellsOf(nodes.node(victim))).isEmpty();

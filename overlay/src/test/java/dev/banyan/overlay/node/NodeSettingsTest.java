@@ -47,11 +47,11 @@ class NodeSettingsTest {
     void aKeyThatIsNoSettingIsRefused() {
         assertRefused(
                 Nodes.settings("a").with("banyan.link.uplimit", "40mbit"),
-                "set by the application: banyan.link.uplimit: is no setting",
+                "set by the application: banyan.link.uplimit: unknown setting",
                 "did you mean banyan.link.up-limit?");
         assertRefused(
                 OverlaySettings.of(ConfigFactory.parseString("banyan.name = a, banyan.fan-out = 3")),
-                "banyan.fan-out: is no setting",
+                "banyan.fan-out: unknown setting",
                 "did you mean banyan.tree.fan-out?");
     }
 

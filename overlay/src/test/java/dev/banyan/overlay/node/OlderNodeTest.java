@@ -78,7 +78,7 @@ class OlderNodeTest {
                     .until(() -> Nodes.answer(node::cluster).obstacle().isPresent());
             ClusterView view = Nodes.answer(node::cluster);
             assertThat(view.obstacle().orElseThrow())
-                    .startsWith("the node at " + seed + " runs a Banyan that is too old")
+                    .startsWith("the node at " + seed + " runs a Banyan version that is too old")
                     .endsWith("upgrade it");
             assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
             assertThat(Cluster.get(older.system()).state().members().size()).isEqualTo(1);

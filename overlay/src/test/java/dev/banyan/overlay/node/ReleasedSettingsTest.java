@@ -37,14 +37,14 @@ class ReleasedSettingsTest {
                         .beaconInterval())
                 .hasMillis(50);
         assertThatThrownBy(() -> check("banyan.tree.attach.beacon-interval = soon"))
-                .hasMessageContaining("banyan.tree.attach.beacon-interval: must be a duration above zero");
+                .hasMessageContaining("banyan.tree.attach.beacon-interval: must be a positive duration");
     }
 
     @Test
     void aSlipOfThePenInOneThatIsNotShownIsNamed() {
         assertThatThrownBy(() -> check("banyan.bulk.request-timeot = 2s"))
                 .hasMessageContaining(
-                        "banyan.bulk.request-timeot: is no setting; did you mean banyan.bulk.request-timeout?");
+                        "banyan.bulk.request-timeot: unknown setting; did you mean banyan.bulk.request-timeout?");
     }
 
     @Test

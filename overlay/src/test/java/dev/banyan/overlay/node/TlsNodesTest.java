@@ -176,13 +176,13 @@ class TlsNodesTest {
             nodes.start("a", with(authority.issue("a")));
             nodes.start("b", settings -> settings);
             assertThat(obstacle(nodes, "b"))
-                    .contains(nodes.node("a").controlAddress() + " speaks TLS and this node does not");
+                    .contains(nodes.node("a").controlAddress() + " uses TLS and this node does not");
         }
         try (Nodes nodes = new Nodes(directory)) {
             nodes.start("a", settings -> settings);
             nodes.start("b", with(authority.issue("b")));
             assertThat(obstacle(nodes, "b"))
-                    .contains(nodes.node("a").controlAddress() + " does not speak TLS and this node does");
+                    .contains(nodes.node("a").controlAddress() + " does not use TLS and this node does");
         }
     }
 

@@ -102,7 +102,7 @@ class CertificateWatchTest {
             assertThat(logged(Level.ERROR))
                     .singleElement()
                     .asString()
-                    .contains("keeps its former certificate", "a.key");
+                    .contains("continues to use its previous certificate", "a.key");
             assertThat(watch.obstacle())
                     .hasValueSatisfying(why -> assertThat(why).contains("banyan.security.key"));
 
@@ -138,6 +138,6 @@ class CertificateWatchTest {
         assertThat(logged(Level.WARN)).hasSize(2).first().asString().contains("expires in 29 days");
         now = end.plus(Duration.ofDays(2));
         watch.look();
-        assertThat(logged(Level.ERROR)).singleElement().asString().contains("has expired");
+        assertThat(logged(Level.ERROR)).singleElement().asString().contains("expired at");
     }
 }

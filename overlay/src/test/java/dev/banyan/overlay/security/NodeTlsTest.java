@@ -91,9 +91,9 @@ class NodeTlsTest {
         security.put(
                 "trusted", new TestAuthority(directory, "another").trusted().toString());
         refused(security)
-                .hasMessageContaining("would be refused by other nodes")
+                .hasMessageContaining("would be rejected by other nodes")
                 .hasMessageContaining("a.key");
-        refused(authority.issueExpired("a")).hasMessageContaining("must be valid today");
+        refused(authority.issueExpired("a")).hasMessageContaining("must be currently valid");
     }
 
     @Test

@@ -90,11 +90,11 @@ class PemFileTest {
     @Test
     void whatCannotBeReadIsConvertedByTheCommandThatTheErrorNames() throws Exception {
         assertThatThrownBy(() -> pem("ENCRYPTED PRIVATE KEY", new byte[9]).key())
-                .hasMessageContaining("the key has a password")
+                .hasMessageContaining("the key is encrypted")
                 .hasMessageContaining("openssl pkey -in " + directory.resolve("x.pem"));
         assertThatThrownBy(() -> pem("OPENSSH PRIVATE KEY", new byte[9]).key()).hasMessageContaining("ssh-keygen -p");
         assertThatThrownBy(() -> pem("CERTIFICATE", new byte[9]).key())
-                .hasMessageContaining("it has no private key, only CERTIFICATE");
+                .hasMessageContaining("no private key found, only CERTIFICATE");
         assertThatThrownBy(() -> pem("EC PRIVATE KEY", new byte[9]).key())
                 .hasMessageContaining("the EC PRIVATE KEY cannot be read");
         Path binary = Files.write(directory.resolve("a.p12"), new byte[] {0x30, 1, 0});

@@ -44,7 +44,7 @@ class HeaderBlockTest {
     @Test
     void aBodyThatEndsWithinAHeaderIsRefused() {
         assertRefused(ByteBuffer.allocate(0), "the number of headers");
-        assertRefused(ByteBuffer.allocate(2).putShort((short) 1), "the length of a header's name");
+        assertRefused(ByteBuffer.allocate(2).putShort((short) 1), "the length of a header name");
         assertRefused(ByteBuffer.allocate(4).putShort((short) 1).putShort((short) 9), "9 bytes", "name");
         assertRefused(
                 ByteBuffer.allocate(9)
@@ -62,7 +62,7 @@ class HeaderBlockTest {
         for (int i = 0; i < 2; i++) {
             body.putShort((short) 1).put((byte) 'k').putInt(0);
         }
-        assertRefused(body, "header k twice");
+        assertRefused(body, "duplicate header k");
     }
 
     @Test

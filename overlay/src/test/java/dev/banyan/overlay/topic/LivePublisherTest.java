@@ -325,9 +325,9 @@ class LivePublisherTest {
         publisher.publish(bytes(1));
         publisher.publish(bytes(1));
         assertThat(failure(publisher.publish(bytes(1))))
-                .hasMessageContainingAll("2 receipts", "banyan.live.receipt-limit");
+                .hasMessageContainingAll("2 unacknowledged messages", "banyan.live.receipt-limit");
         runtime.advance(Duration.ofDays(1));
-        assertThat(failure(publisher.publish(bytes(1)))).hasMessageContaining("receipts");
+        assertThat(failure(publisher.publish(bytes(1)))).hasMessageContaining("acknowledgements");
         stream().receipt(1, 1);
         assertThat(publisher.publish(bytes(1)).toCompletableFuture()).isNotDone();
     }

@@ -47,7 +47,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
         try {
             return Class.forName(type, false, loader);
         } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException("pekko.serialization.banyan names a class that is missing: " + type, e);
+            throw new IllegalArgumentException("pekko.serialization.banyan names an unknown class: " + type, e);
         }
     }
 
@@ -70,7 +70,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
         try {
             return mapper.writeValueAsBytes(mail);
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot be written: " + mail, e);
+            throw new IllegalArgumentException("cannot serialize " + mail, e);
         }
     }
 
@@ -86,7 +86,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
             return unknown(name + " " + e.getTypeId());
         } catch (IOException | RuntimeException e) {
             // The parser is not ours: whatever it throws for what a peer sends is the peer's fault.
-            throw new NotSerializableException("not readable as '" + name + "': " + e.getMessage());
+            throw new NotSerializableException("cannot deserialize '" + name + "': " + e.getMessage());
         }
     }
 

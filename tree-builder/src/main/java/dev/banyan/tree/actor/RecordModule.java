@@ -37,7 +37,7 @@ public class RecordModule extends SimpleModule {
                 .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
                 .filter(kind -> !named.contains(kind))
                 .forEach(kind -> {
-                    throw new IllegalArgumentException(kind + " has no name on the wire");
+                    throw new IllegalArgumentException(kind + " has no wire name");
                 });
         this.arrays = Stream.concat(parts.stream(), named.stream()).toList();
         setMixInAnnotation(base, Named.class);

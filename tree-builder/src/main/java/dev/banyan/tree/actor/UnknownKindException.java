@@ -7,6 +7,6 @@ public final class UnknownKindException extends IOException {
     private static final long serialVersionUID = 1;
 
     UnknownKindException(String kind) {
-        super("unknown kind of message: " + kind);
+        super("unknown message kind: " + kind);
     }
 }

@@ -129,7 +129,7 @@ final class Admission {
             return false;
         }
         boolean reserved = children.hasReservation(from);
-        parts.changes.giveUp(lost.id(), "silent, and its children look for other parents");
+        parts.changes.giveUp(lost.id(), "unresponsive, and its children are looking for new parents");
         if (!reserved && children.hasReservation(from)) {
             // It waited for the handover of that place, which has answered.
             return true;

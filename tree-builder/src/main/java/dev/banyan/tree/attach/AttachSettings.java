@@ -158,7 +158,7 @@ public record AttachSettings(
         if (settings.improveIntervalMax.compareTo(settings.improveInterval) < 0) {
             throw s.bad(
                     "improve-interval-max",
-                    "must not be below improve-interval (" + Durations.text(settings.improveInterval) + "), was "
+                    "must not be shorter than improve-interval (" + Durations.text(settings.improveInterval) + "), was "
                             + Durations.text(settings.improveIntervalMax));
         }
         return settings;

@@ -84,7 +84,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         NodeId peer = input.peer();
         boolean leaving = parts.departure.isLeaving();
         if (leaving || parts.place.pathContains(peer)) {
-            context.add(new Effect.RefuseLink(peer, leaving ? "leaving" : "you are in my root path"));
+            context.add(new Effect.RefuseLink(peer, leaving ? "leaving" : "the requester is an ancestor of this node"));
             return null;
         }
         if (input.request().isPresent()) {
@@ -93,7 +93,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         }
         Optional<Children.Reservation> redeemed = parts.children.redeem(peer, input.reservation());
         if (redeemed.isEmpty()) {
-            context.add(new Effect.RefuseLink(peer, "no reservation " + input.reservation() + ", ask again"));
+            context.add(new Effect.RefuseLink(peer, "unknown reservation " + input.reservation() + "; retry"));
             return null;
         }
         context.add(new Effect.AcceptLink(peer));
@@ -108,7 +108,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
                         ? parts.admission.grantAtOnce(peer, request)
                         : Optional.empty();
         if (granted.isEmpty()) {
-            context.add(new Effect.RefuseLink(peer, "no slot at once, ask again"));
+            context.add(new Effect.RefuseLink(peer, "no child slot is free at the moment; retry"));
             return;
         }
         long sequence = ((AttachMessage.AttachRequest) asked).sequence();
@@ -144,7 +144,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         }
         Optional<Found> found = parts.search.onLinkOpened(input.peer());
         if (found.isEmpty()) {
-            context.add(new Effect.CloseLink(input.peer(), "no longer wanted"));
+            context.add(new Effect.CloseLink(input.peer(), "no longer needed"));
         } else {
             parts.changes.attachedTo(found.get());
         }
@@ -180,7 +180,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     @Override
     public @Nullable Void linkSuspected(Input.LinkSuspected input) {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
-            parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is silent", false);
+            parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
         }
         childSuspected(input.peer(), true);
         return null;

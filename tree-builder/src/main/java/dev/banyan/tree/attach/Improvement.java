@@ -29,7 +29,7 @@ final class Improvement {
         boolean voluntary =
                 parts.search.goal().filter(g -> g.urgency() == Urgency.MOVE).isPresent();
         if (held && voluntary) {
-            parts.search.cancel("moves are held");
+            parts.search.cancel("parent changes are paused");
         }
     }
 

@@ -185,7 +185,7 @@ final class ParentSearch {
     void begin(Goal newGoal, Collection<NodeId> askFirst) {
         boolean sameNeed = isPersistent() && newGoal.persistent();
         long since = startedNanos;
-        cancel("another search begins");
+        cancel("superseded by a new search");
         table.searchBegins();
         goal = newGoal;
         startedNanos = sameNeed ? since : context.now();
@@ -281,7 +281,7 @@ final class ParentSearch {
         if (wanted == null || dials || surroundings.isExcluded(from) || what == null) {
             context.send(from, new AttachMessage.AttachCancelled(accepted.reservation()));
             if (isAnswer(from, accepted.sequence())) {
-                giveUpDial("no longer wanted");
+                giveUpDial("no longer needed");
                 resume();
             }
             return Optional.empty();
@@ -436,7 +436,7 @@ final class ParentSearch {
             if (phase == Phase.WAITING) {
                 toProbe.addAll(surroundings.sources());
             } else if (late != null) {
-                giveUpDial("the dial took too long");
+                giveUpDial("the connection attempt timed out");
                 mayBeDead(late);
             }
             resume();

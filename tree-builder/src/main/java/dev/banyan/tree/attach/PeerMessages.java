@@ -117,7 +117,7 @@ final class PeerMessages implements AttachMessage.Visitor {
                     .filter(g -> g.cause() == Cause.BEACON_LOST)
                     .isPresent();
             if (missedIt && !parts.search.isMoving() && parts.place.isAttached()) {
-                parts.changes.recovered("the beacon is back");
+                parts.changes.recovered("the root heartbeat has resumed");
             }
             parts.rootDuty.passOn(
                     new AttachMessage.Beacon(message.number(), parts.place.delayNanos(), message.heldNanos()));
@@ -133,7 +133,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             NodeId parent = from;
             context.add(new Effect.CloseLink(parent, "cycle"));
             parts.place.loseParent();
-            parts.changes.orphaned(parent, Cause.CYCLE, "this node is in the root path of its parent", false);
+            parts.changes.orphaned(parent, Cause.CYCLE, "cycle: this node is an ancestor of its parent", false);
             return;
         }
         Optional<NodeId> before = Optional.ofNullable(parts.place.root()).map(Member::id);
@@ -212,6 +212,6 @@ final class PeerMessages implements AttachMessage.Visitor {
     @Override
     public void detached(AttachMessage.Detached message) {
         boolean left = message.leaving();
-        parts.changes.childGone(from, left ? "left the group" : "has another parent", left, left);
+        parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
     }
 }

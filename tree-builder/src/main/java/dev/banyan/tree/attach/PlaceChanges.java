@@ -51,8 +51,8 @@ final class PlaceChanges {
         if (place.isRoot()) {
             return;
         }
-        String detail =
-                "no beacon for " + Duration.ofNanos(place.beaconTimeoutNanos()).toMillis() + " ms";
+        String detail = "no root heartbeat for "
+                + Duration.ofNanos(place.beaconTimeoutNanos()).toMillis() + " ms";
         place.beaconLost();
         orphaned(parent, Cause.BEACON_LOST, detail, false);
     }
@@ -132,8 +132,8 @@ final class PlaceChanges {
 
     /** @param other the root that this node ranks above, if that is why */
     void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
-        parts.search.cancel("this node is the root now");
-        NodeId old = leaveParent("this node is the root now");
+        parts.search.cancel("this node is now the root");
+        NodeId old = leaveParent("this node is now the root");
         parts.claims.withdraw();
         Member oldRoot = place.root();
         place.becomeRoot();

@@ -1,5 +1,6 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -90,9 +91,8 @@ final class Roster extends SubtreeRoster<Certificate> {
             case STRUCK, DETACHED -> TreeEvent.Departure.LOST;
         };
         String reason = switch (loss) {
-            case GONE -> last.left() ? "left the group" : "process gone";
-            case STRUCK ->
-                "no way to the root for " + context.settings.orphanGrace().toMillis() + " ms";
+            case GONE -> last.left() ? "left the group" : "process exited";
+            case STRUCK -> "disconnected from the root for " + Durations.text(context.settings.orphanGrace());
             case DETACHED -> "detached";
         };
         context.tell(new TreeEvent.MemberDetached(last.node(), departure, reason));

@@ -42,7 +42,8 @@ public record BitRate(long bitsPerSecond) {
             }
         }
         throw new IllegalArgumentException(
-                "a rate must be a number of bits per second or such as 64kbit, 400mbit or 1.5gbit, was '" + text + "'");
+                "a rate must be a number of bits per second or have a unit, such as 64kbit, 400mbit or 1.5gbit, was '"
+                        + text + "'");
     }
 
     /** The rate in the largest unit in which it is a whole number: {@code 400mbit}. */

@@ -94,7 +94,7 @@ public final class KnownKeys {
         boolean isOutside = !key.startsWith(root + ".");
         Optional<String> meant =
                 isOutside && freeForm.contains(below(root, key)) ? Optional.of(below(root, key)) : nearest(key);
-        String reason = isOutside ? "must be below " + root + ", as all settings are" : "is no setting";
+        String reason = isOutside ? "must be inside the " + root + " section" : "unknown setting";
         String hint = meant.map(likely -> "; did you mean " + likely + "?").orElse("");
         return Refusal.of(value.origin(), key, reason + hint);
     }

@@ -31,7 +31,7 @@ public final class Section {
     public static final String SET_BY_APPLICATION = "set by the application";
 
     private static final String VALUE = "value";
-    private static final String DURATION_FORM = " with its unit, such as 500ms or 2s";
+    private static final String DURATION_FORM = " with a unit, such as 500ms or 2s";
     private static final List<String> SIZE_UNITS = List.of(" bytes", " KiB", " MiB", " GiB", " TiB");
 
     private final Config root;
@@ -67,7 +67,7 @@ public final class Section {
     public Duration positiveDuration(String key) {
         return read(
                 key,
-                "must be a duration above zero" + DURATION_FORM,
+                "must be a positive duration" + DURATION_FORM,
                 Section::durationOf,
                 duration -> !duration.isNegative() && !duration.isZero());
     }
@@ -81,7 +81,7 @@ public final class Section {
     public Duration duration(String key) {
         return read(
                 key,
-                "must be a duration of zero or more" + DURATION_FORM,
+                "must be a non-negative duration" + DURATION_FORM,
                 Section::durationOf,
                 duration -> !duration.isNegative());
     }
@@ -95,7 +95,7 @@ public final class Section {
     public Duration durationBetween(Duration min, Duration max, String key) {
         return read(
                 key,
-                "must be a duration between " + min.toMillis() + "ms and " + max.toMillis() + "ms" + DURATION_FORM,
+                "must be a duration between " + Durations.text(min) + " and " + Durations.text(max) + DURATION_FORM,
                 Section::durationOf,
                 duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0);
     }
@@ -165,12 +165,12 @@ public final class Section {
 
     /** A text that is not blank. */
     public String text(String key) {
-        return read(key, "must be a text that is not blank", value -> value.getString(VALUE), text -> !text.isBlank());
+        return read(key, "must be a non-blank string", value -> value.getString(VALUE), text -> !text.isBlank());
     }
 
     /** A text that may be empty. */
     public String optionalText(String key) {
-        return read(key, "must be a text, perhaps an empty one", value -> value.getString(VALUE), text -> true);
+        return read(key, "must be a string", value -> value.getString(VALUE), text -> true);
     }
 
     /** A path of the file system; none if the text is empty. */
@@ -188,7 +188,7 @@ public final class Section {
     public List<String> texts(String key) {
         return List.copyOf(read(
                 key,
-                "must be a list of texts such as [\"a\", \"b\"], perhaps empty",
+                "must be a list of strings, such as [\"a\", \"b\"]",
                 value -> value.getStringList(VALUE),
                 texts -> true));
     }
@@ -201,7 +201,7 @@ public final class Section {
     /** Texts by name, perhaps none, in the order of the names. */
     public SortedMap<String, String> textsByName(String key) {
         ConfigObject named =
-                read(key, "must be a section of texts by name", value -> value.getObject(VALUE), texts -> true);
+                read(key, "must be a section of named strings", value -> value.getObject(VALUE), texts -> true);
         SortedMap<String, String> texts = new TreeMap<>();
         for (String name : named.keySet()) {
             texts.put(name, optionalText(key + "." + ConfigUtil.quoteString(name)));

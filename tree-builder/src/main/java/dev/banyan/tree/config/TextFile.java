@@ -30,20 +30,20 @@ public record TextFile(String text, Charset charset) {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(bytesMax);
             if (in.read() >= 0) {
-                throw new IOException("has more than " + bytesMax + " bytes");
+                throw new IOException("is larger than " + bytesMax + " bytes");
             }
         }
         if (bytes.length > 3 && bytes[0] == 'P' && bytes[1] == 'K' && bytes[2] < ' ') {
-            throw new IOException("is no text but an office document or an archive; save it as text, a table as CSV");
+            throw new IOException("is an office document or an archive, not a text file; save it as plain text or CSV");
         }
         Charset charset = charset(bytes);
         String text = new String(bytes, charset);
         int undecoded = text.indexOf(UNDECODED);
         if (undecoded >= 0) {
             long line = text.substring(0, undecoded + 1).lines().count();
-            throw new IOException(
-                    "line " + line + " is not in " + charset + "; save the file as UTF-8, in a spreadsheet as"
-                            + " 'CSV UTF-8', or convert it, such as by iconv -f WINDOWS-1252 -t UTF-8");
+            throw new IOException("line " + line + " is not valid " + charset
+                    + "; save the file as UTF-8 ('CSV UTF-8' in a spreadsheet), or convert it, for example"
+                    + " with iconv -f WINDOWS-1252 -t UTF-8");
         }
         boolean marked = !text.isEmpty() && text.charAt(0) == MARK;
         return new TextFile(marked ? text.substring(1) : text, charset);

@@ -73,8 +73,8 @@ public final class Forest {
      */
     public Optional<Forest> keep(DelayFunction delays, ForestRoster changed, ForestSettings settings) {
         if (changed.source() != roster.source()) {
-            throw new IllegalArgumentException("the source of a forest stays: was " + roster.source() + ", shall be "
-                    + changed.source() + "; plan from scratch for another source");
+            throw new IllegalArgumentException("the source of a forest cannot change from " + roster.source() + " to "
+                    + changed.source() + "; plan a new forest instead");
         }
         Homes dealer = new Homes(changed, settings.stripes());
         Optional<int[]> kept = settings.stripes() == stripes.size() ? dealer.keep(this) : Optional.empty();
@@ -203,7 +203,7 @@ public final class Forest {
 
     private void requireMember(int member) {
         if (!roster.contains(member)) {
-            throw new IllegalArgumentException("no member of this forest: " + member);
+            throw new IllegalArgumentException("not a member of this forest: " + member);
         }
     }
 }

@@ -23,11 +23,11 @@ public record ForestRoster(int source, SortedMap<Integer, Integer> childLimits) 
         childLimits = Collections.unmodifiableSortedMap(new TreeMap<>(childLimits));
         if (childLimits.size() > MEMBERS_MAX) {
             throw new IllegalArgumentException(
-                    "a forest has at most " + MEMBERS_MAX + " members, was given " + childLimits.size());
+                    "a forest can have at most " + MEMBERS_MAX + " members, was given " + childLimits.size());
         }
         if (!childLimits.containsKey(source)) {
             throw new IllegalArgumentException("the source " + source + " must be one of the " + childLimits.size()
-                    + " members; add it with its limit of children");
+                    + " members; add it with its child limit");
         }
         childLimits.forEach((member, limit) -> {
             if (member < 0 || member > INDEX_MAX) {
@@ -35,7 +35,7 @@ public record ForestRoster(int source, SortedMap<Integer, Integer> childLimits) 
             }
             if (limit < 0) {
                 throw new IllegalArgumentException(
-                        "the children of member " + member + " must be limited to 0 or more, was " + limit);
+                        "the child limit of member " + member + " must not be negative, was " + limit);
             }
         });
     }

@@ -31,16 +31,16 @@ final class Homes {
     private void requireRoom() {
         int limit = roster.limit(roster.source());
         if (needed > 0 && limit < stripes) {
-            throw new IllegalArgumentException("the source needs a child in each of " + stripes + " stripes, may have "
-                    + limit + " children; raise its limit or plan fewer stripes");
+            throw new IllegalArgumentException("the source needs a child in each of " + stripes
+                    + " stripes, but its child limit is " + limit + "; raise the limit or plan fewer stripes");
         }
         long room = roster.childLimits().values().stream()
                 .mapToLong(Integer::longValue)
                 .sum();
         if (room < (long) stripes * needed) {
-            throw new IllegalArgumentException(stripes + " stripes to " + needed + " members besides the source need "
-                    + (long) stripes * needed + " children, all members together may have " + room
-                    + "; raise their limits or plan fewer stripes");
+            throw new IllegalArgumentException(stripes + " stripes to " + needed + " recipients need "
+                    + (long) stripes * needed + " child slots, but the members have " + room
+                    + " in total; raise their limits or plan fewer stripes");
         }
     }
 
@@ -74,9 +74,9 @@ final class Homes {
         }
         int lacking = lacking();
         if (lacking != Forest.NONE) {
-            throw new IllegalArgumentException("the limits of children cannot be divided over " + stripes
-                    + " stripes: one has room for " + rooms[lacking] + " of " + needed
-                    + " members; raise small limits or plan fewer stripes");
+            throw new IllegalArgumentException("the child limits cannot be divided among " + stripes
+                    + " stripes: one stripe has room for only " + rooms[lacking] + " of " + needed
+                    + " members; raise the smallest limits or plan fewer stripes");
         }
         return homes;
     }

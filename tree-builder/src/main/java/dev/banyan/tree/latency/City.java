@@ -23,7 +23,7 @@ public record City(String name, String country, double latitude, double longitud
         }
         if (!(latitude >= -90 && latitude <= 90) || !(longitude >= -180 && longitude <= 180)) {
             throw new IllegalArgumentException(
-                    "city " + name + " must lie within -90..90 degrees north and -180..180 degrees" + " east, was "
+                    "city " + name + " must have a latitude of -90..90 and a longitude of -180..180 degrees, was "
                             + latitude + ", " + longitude);
         }
     }

@@ -50,7 +50,7 @@ public final class CityTable {
             Integer before = lineOf.put(city.name(), i + 1);
             if (before != null) {
                 throw new IllegalArgumentException(source + ", line " + (i + 1) + ": city '" + city.name()
-                        + "' stands in line " + before + " already");
+                        + "' already appears in line " + before);
             }
             cities.add(city);
         }
@@ -102,8 +102,8 @@ public final class CityTable {
         private static List<String> lines() {
             InputStream stream = CityTable.class.getResourceAsStream(RESOURCE);
             if (stream == null) {
-                throw new IllegalStateException(RESOURCE + " is missing beside " + CityTable.class.getName()
-                        + "; the build is broken, build again");
+                throw new IllegalStateException("the resource " + RESOURCE + " of " + CityTable.class.getName()
+                        + " is missing; rebuild Banyan");
             }
             try (BufferedReader reader = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
                 return reader.lines().toList();

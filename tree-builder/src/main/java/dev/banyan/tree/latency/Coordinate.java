@@ -25,7 +25,7 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
         seconds = Point.copyOf(seconds);
         if (seconds.size() > DIMENSIONS_MAX) {
             throw new IllegalArgumentException(
-                    "a coordinate has at most " + DIMENSIONS_MAX + " dimensions, was given " + seconds.size());
+                    "a coordinate can have at most " + DIMENSIONS_MAX + " dimensions, was given " + seconds.size());
         }
     }
 
@@ -63,8 +63,8 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
     /** Without the corrections. */
     double rawSeconds(Coordinate other) {
         if (seconds.size() != other.seconds.size()) {
-            throw new IllegalArgumentException("coordinates must have as many dimensions, were " + seconds.size()
-                    + " and " + other.seconds.size());
+            throw new IllegalArgumentException("coordinates must have the same number of dimensions, had "
+                    + seconds.size() + " and " + other.seconds.size());
         }
         return point().distance(other.point()) + heightSeconds + other.heightSeconds;
     }

@@ -39,7 +39,7 @@ public final class LatencyMatrix {
     public static LatencyMatrix of(List<String> names, long[] oneWay) {
         int size = names.size();
         if (oneWay.length != size * size) {
-            throw new IllegalArgumentException("must have " + size * size + " round trips, had " + oneWay.length);
+            throw new IllegalArgumentException("must have " + size * size + " round-trip times, had " + oneWay.length);
         }
         long[] both = MatrixGaps.symmetric(oneWay, size);
         int filledCount = MatrixGaps.fill(both, size);
@@ -70,7 +70,7 @@ public final class LatencyMatrix {
     public long rttNanos(int a, int b) {
         int size = names.size();
         if (a < 0 || b < 0 || a >= size || b >= size) {
-            throw new IndexOutOfBoundsException("points are 0 to " + (size - 1) + ", were " + a + " and " + b);
+            throw new IndexOutOfBoundsException("points must be 0 to " + (size - 1) + ", were " + a + " and " + b);
         }
         return rttNanos[a * size + b];
     }
@@ -87,7 +87,7 @@ public final class LatencyMatrix {
     private int require(String name) {
         return indexOf(name)
                 .orElseThrow(() -> new IllegalArgumentException("the latency matrix has no point '" + name
-                        + "'; it has " + names.size() + ", the first of them "
+                        + "'; it has " + names.size() + " points, starting with "
                         + names.stream().limit(5).toList()));
     }
 }

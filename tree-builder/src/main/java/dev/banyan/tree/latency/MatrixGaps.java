@@ -71,7 +71,7 @@ final class MatrixGaps {
             }
         }
         if (count == 0) {
-            throw new IllegalArgumentException("has no round trip at all");
+            throw new IllegalArgumentException("contains no round-trip times");
         }
         long[] sorted = Arrays.copyOf(values, count);
         Arrays.sort(sorted);

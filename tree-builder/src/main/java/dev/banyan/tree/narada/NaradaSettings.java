@@ -64,7 +64,7 @@ public record NaradaSettings(
         if (dropThreshold >= addThreshold) {
             throw s.bad(
                     "drop-threshold",
-                    "must be below add-threshold (" + addThreshold + "), or links come and go for ever; was "
+                    "must be below add-threshold (" + addThreshold + "), or links are added and dropped endlessly; was "
                             + dropThreshold);
         }
         return new NaradaSettings(

@@ -148,7 +148,7 @@ final class Plan {
     private int index(NodeId node) {
         Integer index = indices.get(node);
         if (index == null) {
-            throw new IllegalStateException("no member of the plan: " + node);
+            throw new IllegalStateException("not a member of the plan: " + node);
         }
         return index;
     }

@@ -63,7 +63,7 @@ public record PlannedSettings(
             throw s.bad(
                     "here-timeout",
                     "must be at least twice here-interval (" + Durations.text(hereInterval)
-                            + "), or members are forgotten between two words; was " + Durations.text(hereTimeout));
+                            + "), or members expire between two heartbeats; was " + Durations.text(hereTimeout));
         }
         Duration planInterval = s.positiveDuration("plan-interval", Duration.ofSeconds(2));
         Duration renewInterval = s.positiveDuration("renew-interval", Duration.ofSeconds(20));

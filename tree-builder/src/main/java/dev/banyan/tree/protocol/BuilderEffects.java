@@ -31,6 +31,6 @@ public abstract class BuilderEffects implements Effect.Visitor {
     }
 
     private static IllegalStateException noLinks(Effect effect) {
-        return new IllegalStateException("a builder has no links, and asks for " + effect);
+        return new IllegalStateException("a tree builder has no links, but requested " + effect);
     }
 }

@@ -18,7 +18,7 @@ public record WireVersions(int oldest, int newest) {
 
     public WireVersions {
         if (oldest < 0 || newest < oldest) {
-            throw new IllegalArgumentException("versions " + oldest + " to " + newest + " are not a range");
+            throw new IllegalArgumentException("invalid version range " + oldest + " to " + newest);
         }
     }
 
@@ -58,8 +58,8 @@ public record WireVersions(int oldest, int newest) {
     }
 
     private static String tooOld(String older, int speaks, String newer, int needs) {
-        return older + " runs a Banyan that is too old for " + newer + " (it speaks protocol " + speaks + ", needed is "
-                + needs + "): upgrade it";
+        return older + " runs a Banyan version that is too old for " + newer + " (it supports protocol " + speaks
+                + ", but " + needs + " is required): upgrade it";
     }
 
     @Override

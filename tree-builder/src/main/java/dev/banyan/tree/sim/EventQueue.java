@@ -104,7 +104,7 @@ final class EventQueue {
         }
         if (slotCount == SLOT_MAX) {
             throw new IllegalStateException(
-                    "more than " + SLOT_MAX + " events wait: some process floods the simulation");
+                    "more than " + SLOT_MAX + " events are pending: a process is flooding the simulation");
         }
         if (slotCount == kinds.length) {
             int capacity = Math.min(SLOT_MAX, slotCount * 2);

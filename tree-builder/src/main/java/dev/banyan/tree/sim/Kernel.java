@@ -182,7 +182,7 @@ final class Kernel {
             case LINK_DRAINED -> links.drained((LinkEnd) present(subject));
             case DIAL_TIMEOUT -> links.dialTimedOut((LinkEnd) present(subject));
             case COMMAND -> tell(state, new SimEvent.Command(present(message)));
-            default -> throw new IllegalStateException(kind + " is no event of a process");
+            default -> throw new IllegalStateException(kind + " is not a process event");
         }
     }
 
@@ -218,7 +218,8 @@ final class Kernel {
         if (++state.wakesAtOnce > WAKES_AT_ONCE_MAX) {
             throw checks.violation(
                     state.index,
-                    "node " + state.index + " was woken " + WAKES_AT_ONCE_MAX + " times at one instant and wants more",
+                    "node " + state.index + " was woken " + WAKES_AT_ONCE_MAX
+                            + " times at the same instant and requested another wake-up",
                     null);
         }
         tell(state, WAKE);
@@ -288,7 +289,7 @@ final class Kernel {
 
     private static Object present(@Nullable Object part) {
         if (part == null) {
-            throw new IllegalStateException("an event lacks a part");
+            throw new IllegalStateException("incomplete event");
         }
         return part;
     }

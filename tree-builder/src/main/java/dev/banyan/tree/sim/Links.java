@@ -49,7 +49,7 @@ final class Links {
             throw host.misuse(node, "dials with link id " + effect.link() + ", which is not positive or in use");
         }
         if (effect.to() == node.index || effect.to() < 0) {
-            throw host.misuse(node, "dials node " + effect.to() + ", which is itself or no node");
+            throw host.misuse(node, "dials node " + effect.to() + ", which is itself or does not exist");
         }
         requireSize(node, effect.bytes(), effect.link());
         LinkEnd end = new LinkEnd(node, effect.to(), effect.link(), State.DIALLING);
@@ -218,7 +218,7 @@ final class Links {
             LinkEnd peer = end.peerOrNull();
             end.end();
             if (peer != null && !peer.dead && peer.state != State.CLOSED) {
-                sender.sendOff(peer, timeline.nowNanos(), new LinkFrame.Fin("process gone", true), 0);
+                sender.sendOff(peer, timeline.nowNanos(), new LinkFrame.Fin("process exited", true), 0);
             }
         }
     }

@@ -67,7 +67,7 @@ public final class Percentiles {
 
     private void requireValues() {
         if (sorted.length == 0) {
-            throw new IllegalStateException("there is no percentile of no values");
+            throw new IllegalStateException("cannot compute a percentile of an empty list");
         }
     }
 }

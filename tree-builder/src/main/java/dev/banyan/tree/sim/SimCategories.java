@@ -14,7 +14,7 @@ public record SimCategories(List<String> names, ToIntFunction<Object> indexOf) {
     public SimCategories {
         names = List.copyOf(names);
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("names must hold at least one category, was empty");
+            throw new IllegalArgumentException("names must contain at least one category, was empty");
         }
     }
 

@@ -70,10 +70,10 @@ public final class Simulation implements SimView {
     public void join(int node, SimProcess process) {
         requireOutside();
         if (isAlive(node)) {
-            throw new IllegalStateException("node " + node + " runs already; crash it before it joins again");
+            throw new IllegalStateException("node " + node + " is already running; crash it before it joins again");
         }
         if (node < 0) {
-            throw new IllegalArgumentException("a node must not be negative, was " + node);
+            throw new IllegalArgumentException("a node index must not be negative, was " + node);
         }
         kernel.start(node, process);
     }
@@ -300,14 +300,14 @@ public final class Simulation implements SimView {
 
     private void requireOutside() {
         if (kernel.isHandling()) {
-            throw new IllegalStateException("the simulation was steered from within a process; use Simulation.at");
+            throw new IllegalStateException("the simulation was controlled from within a process; use Simulation.at");
         }
     }
 
     private NodeState requireAlive(int node) {
         NodeState state = kernel.node(node);
         if (state == null || !state.alive) {
-            throw new IllegalStateException("node " + node + " does not run");
+            throw new IllegalStateException("node " + node + " is not running");
         }
         return state;
     }

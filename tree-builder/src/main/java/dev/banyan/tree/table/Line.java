@@ -45,7 +45,7 @@ record Line(int number, List<String> cells) {
             }
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    source + ", line " + (number + 1) + ": is no line of a table: " + e.getOriginalMessage(), e);
+                    source + ", line " + (number + 1) + ": invalid CSV: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
         }

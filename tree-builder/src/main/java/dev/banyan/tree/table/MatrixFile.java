@@ -57,14 +57,14 @@ public final class MatrixFile {
      */
     public static LatencyMatrix read(Path file) {
         if (Files.isDirectory(file)) {
-            throw new IllegalArgumentException("it is a directory; name a file in it");
+            throw new IllegalArgumentException("it is a directory; specify a file");
         }
         try {
             return parse(file.toString(), TextFile.read(file, BYTES_MAX).text());
         } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException("there is no such file", e);
+            throw new IllegalArgumentException("no such file", e);
         } catch (AccessDeniedException e) {
-            throw new IllegalArgumentException("this user may not read it", e);
+            throw new IllegalArgumentException("permission denied", e);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -86,7 +86,7 @@ public final class MatrixFile {
             lines.subList(0, head).clear(); // titles, or the note of a spreadsheet on its separator
         }
         if (lines.stream().allMatch(line -> line.filledCount() == 0)) {
-            throw new IllegalArgumentException(source + ": is empty; the first line must hold the names");
+            throw new IllegalArgumentException(source + ": is empty; the first line must contain the names");
         }
         return new MatrixFile(source, lines).matrix();
     }
@@ -100,7 +100,7 @@ public final class MatrixFile {
         boolean named = texts || corner || height > width;
         if (!named && height == width) {
             throw new IllegalArgumentException(
-                    source + ": has values only; write the names of the points into a line above them");
+                    source + ": contains only values; add a first line with the names of the points");
         }
         List<Line> values = lines.subList(named ? 1 : 0, lines.size());
         long begun =
@@ -135,7 +135,7 @@ public final class MatrixFile {
             Integer same = before.put(names.get(i), i);
             if (same != null) {
                 throw new IllegalArgumentException(source + ", " + position.apply(i) + ": the name '" + names.get(i)
-                        + "' stands in " + position.apply(same) + " already");
+                        + "' already appears in " + position.apply(same));
             }
         }
     }
@@ -155,11 +155,12 @@ public final class MatrixFile {
                     .findFirst()
                     .orElse(rows.get(names.size()));
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
-                    + " lines of values; see line " + odd.number() + ", which begins with '" + odd.cell(0) + "'");
+                    + " lines of values; see line " + odd.number() + ", which starts with '" + odd.cell(0) + "'");
         }
         if (rows.size() < names.size()) {
             throw new IllegalArgumentException(source + ": names " + names.size() + " points but has " + rows.size()
-                    + " lines of values; they must be as many. The last name is '" + names.get(names.size() - 1) + "'");
+                    + " lines of values; each name needs one line. The last name is '" + names.get(names.size() - 1)
+                    + "'");
         }
         requireOrder(names, rows);
         return rows;
@@ -179,9 +180,8 @@ public final class MatrixFile {
             }
         }
         if (elsewhere * 2 > rows.size()) {
-            throw new IllegalArgumentException(source + ": the columns are in another order than the lines, as "
-                    + names.get(0) + " would be " + rows.get(0).cell(0)
-                    + " ms from itself; write the names in front of the lines too");
+            throw new IllegalArgumentException(source + ": columns and lines are in a different order (" + names.get(0)
+                    + " would be " + rows.get(0).cell(0) + " ms from itself); start each line with its name");
         }
     }
 
@@ -195,7 +195,7 @@ public final class MatrixFile {
         for (int row = 0; row < rows.size(); row++) {
             if (!known.contains(before.get(row))) {
                 throw new IllegalArgumentException(source + ", " + rows.get(row).at(0) + ": the name '"
-                        + before.get(row) + "' is not in the line of names");
+                        + before.get(row) + "' is not in the header line");
             }
             byName.put(before.get(row), rows.get(row));
         }
@@ -204,7 +204,7 @@ public final class MatrixFile {
                     Line line = byName.get(name);
                     if (line == null) {
                         throw new IllegalArgumentException(
-                                source + ": names '" + name + "' but has no line that begins with it");
+                                source + ": names '" + name + "' but has no line that starts with it");
                     }
                     return line;
                 })
@@ -221,7 +221,7 @@ public final class MatrixFile {
             int count = Math.max(line.filledWidth(), Math.min(line.width(), from + size)) - from;
             if (count != size) {
                 throw new IllegalArgumentException(source + ", line " + line.number() + " (" + names.get(row)
-                        + "): has " + count + " values; it must have " + size + ", one per name");
+                        + "): has " + count + " values; expected " + size + ", one per name");
             }
             for (int column = 0; column < size; column++) {
                 String cell = line.cell(from + column);

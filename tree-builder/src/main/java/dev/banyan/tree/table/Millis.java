@@ -54,8 +54,8 @@ enum Millis {
         }
         if (onlyPoint == 0 && onlyComma == 0 && !ambiguous.isEmpty()) {
             throw new IllegalArgumentException(source + ", " + ambiguous
-                    + " may have a decimal comma or one between thousands; write decimals with a point, and thousands without"
-                    + " a mark");
+                    + " is ambiguous: the comma may be a decimal or a thousands separator; use a decimal"
+                    + " point and no thousands separator");
         }
         return onlyComma > onlyPoint ? COMMA : POINT;
     }
@@ -83,9 +83,9 @@ enum Millis {
 
     String refusal(String cell) {
         boolean other = (this == POINT ? COMMA : POINT).isNumber(cell);
-        return "'" + cell + "' is no number of milliseconds between 0 and " + (long) MAX
+        return "'" + cell + "' is not a number of milliseconds between 0 and " + (long) MAX
                 + (other
-                        ? " with a decimal " + (mark == ',' ? "comma" : "point") + ", as most of this table have"
+                        ? " with a decimal " + (mark == ',' ? "comma" : "point") + ", as used in most of this table"
                         : "");
     }
 

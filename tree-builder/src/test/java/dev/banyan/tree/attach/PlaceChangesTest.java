@@ -84,7 +84,7 @@ class PlaceChangesTest {
 
         assertThat(root.effects)
                 .contains(new Effect.Tell(
-                        new TreeEvent.MemberDetached(id("c"), TreeEvent.Departure.GONE, "process gone")));
+                        new TreeEvent.MemberDetached(id("c"), TreeEvent.Departure.GONE, "process exited")));
     }
 
     @Test

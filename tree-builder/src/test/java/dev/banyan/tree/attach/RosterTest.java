@@ -116,7 +116,7 @@ class RosterTest {
                         new Effect.Tell(
                                 new TreeEvent.MemberDetached(id("polite"), TreeEvent.Departure.LEFT, "left the group")),
                         new Effect.Tell(
-                                new TreeEvent.MemberDetached(id("dead"), TreeEvent.Departure.GONE, "process gone")));
+                                new TreeEvent.MemberDetached(id("dead"), TreeEvent.Departure.GONE, "process exited")));
     }
 
     @Test

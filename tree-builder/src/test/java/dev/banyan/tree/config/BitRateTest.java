@@ -44,8 +44,9 @@ class BitRateTest {
     void refusesWhatIsNoRateAndNamesIt(String text) {
         assertThatThrownBy(() -> BitRate.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a rate must be a number of bits per second or such as 64kbit, 400mbit or 1.5gbit, was '"
-                        + text + "'");
+                .hasMessage(
+                        "a rate must be a number of bits per second or have a unit, such as 64kbit, 400mbit or 1.5gbit, was '"
+                                + text + "'");
     }
 
     @ParameterizedTest

@@ -100,7 +100,7 @@ class SectionTest {
         assertRefused(
                 value,
                 s -> s.positiveDuration("key"),
-                "must be a duration above zero with its unit, such as 500ms or 2s",
+                "must be a positive duration with a unit, such as 500ms or 2s",
                 shown);
     }
 
@@ -110,7 +110,7 @@ class SectionTest {
         assertRefused(
                 value,
                 s -> s.duration("key"),
-                "must be a duration of zero or more with its unit, such as 500ms or 2s",
+                "must be a non-negative duration with a unit, such as 500ms or 2s",
                 shown);
     }
 
@@ -120,7 +120,7 @@ class SectionTest {
         assertRefused(
                 value,
                 s -> s.durationBetween(Duration.ofMillis(50), Duration.ofHours(1), "key"),
-                "must be a duration between 50ms and 3600000ms with its unit, such as 500ms or 2s",
+                "must be a duration between 50 ms and 1 h with a unit, such as 500ms or 2s",
                 shown);
     }
 
@@ -174,7 +174,7 @@ class SectionTest {
     @ValueSource(strings = {"\"\"", "\"  \"", "[1, 2]"})
     void refusesWhatIsNoText(String value) {
         String shown = value.startsWith("[") ? "[1,2]" : value.replace('"', '\'');
-        assertRefused(value, s -> s.text("key"), "must be a text that is not blank", shown);
+        assertRefused(value, s -> s.text("key"), "must be a non-blank string", shown);
     }
 
     @Test
@@ -185,7 +185,7 @@ class SectionTest {
 
     @Test
     void refusesWhatIsNoListOfTexts() {
-        String allowed = "must be a list of texts such as [\"a\", \"b\"], perhaps empty";
+        String allowed = "must be a list of strings, such as [\"a\", \"b\"]";
         assertRefused("x", s -> s.texts("key"), allowed, "'x'");
         assertRefused("[{}]", s -> s.texts("key"), allowed, "[{}]");
         assertThat(with("[x, 1]").texts("key")).containsExactly("x", "1");
@@ -202,7 +202,7 @@ class SectionTest {
     void namesTheEntryThatIsNoText() {
         assertSays(
                 () -> with("{ x = 1, \"y z\" = [] }").textsByName("key"),
-                "node.conf: 2: a.b.key.\"y z\": must be a text, perhaps an empty one, was []");
+                "node.conf: 2: a.b.key.\"y z\": must be a string, was []");
         assertThat(with("{ y = b, x = a }").textsByName("key")).isEqualTo(Map.of("x", "a", "y", "b"));
     }
 

@@ -149,12 +149,12 @@ class ForestTest {
     void refusesLimitsThatCannotReachAllWithTheFigures() {
         DelayFunction one = (from, to) -> 1;
         assertThatThrownBy(() -> Forest.plan(one, ForestRoster.uniform(50, 0, 3), SETTINGS))
-                .hasMessageContaining("the source needs a child in each of 4 stripes, may have 3");
+                .hasMessageContaining("the source needs a child in each of 4 stripes, but its child limit is 3");
         assertThatThrownBy(() -> Forest.plan(one, ForestRoster.uniform(50, 0, 3).with(0, 4), SETTINGS))
-                .hasMessageContaining("need 196 children, all members together may have 151");
+                .hasMessageContaining("need 196 child slots, but the members have 151 in total");
         ForestRoster lumped = ForestRoster.uniform(9, 0, 0).with(0, 2).with(1, 16);
         assertThatThrownBy(() -> Forest.plan(one, lumped, SETTINGS.withStripes(2)))
-                .hasMessageContaining("one has room for 1 of 8");
+                .hasMessageContaining("one stripe has room for only 1 of 8");
     }
 
     @Test
@@ -173,9 +173,9 @@ class ForestTest {
         assertThatThrownBy(() -> new ForestSettings(1, -1, 0)).hasMessageContaining("was -1");
         assertThatThrownBy(() -> new ForestSettings(1, 1, Double.NaN)).hasMessageContaining("was NaN");
         Forest forest = Forest.plan((from, to) -> 1, two, SETTINGS);
-        assertThatThrownBy(() -> forest.parent(0, 2)).hasMessage("no member of this forest: 2");
+        assertThatThrownBy(() -> forest.parent(0, 2)).hasMessage("not a member of this forest: 2");
         assertThatThrownBy(() -> forest.replan((from, to) -> 1, new ForestRoster(1, two.childLimits()), SETTINGS))
-                .hasMessageContaining("was 0, shall be 1");
+                .hasMessageContaining("cannot change from 0 to 1");
     }
 
     @ParameterizedTest

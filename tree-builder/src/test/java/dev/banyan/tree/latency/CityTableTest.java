@@ -56,7 +56,7 @@ class CityTableTest {
         assertThatThrownBy(() -> CityTable.parse("c.csv", List.of(header, "A,B,1,east")))
                 .hasMessageContaining("east");
         assertThatThrownBy(() -> CityTable.parse("c.csv", List.of(header, "A,B,1,2", "", "A,B,1,2")))
-                .hasMessageContaining("line 4: city 'A' stands in line 2 already");
+                .hasMessageContaining("line 4: city 'A' already appears in line 2");
     }
 
     private double km(String a, String b) {

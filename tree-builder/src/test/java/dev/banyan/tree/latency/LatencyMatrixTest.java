@@ -57,11 +57,11 @@ class LatencyMatrixTest {
     @Test
     void saysWhatItLacks() {
         assertThatThrownBy(() -> parse("a,b", "0,1", "1,0").rttNanos("a", "z"))
-                .hasMessageContaining("no point 'z'; it has 2, the first of them [a, b]");
+                .hasMessageContaining("no point 'z'; it has 2 points, starting with [a, b]");
         assertThatThrownBy(() -> LatencyMatrix.of(List.of("a", "b"), new long[] {0, -1, -1, 0}))
-                .hasMessage("has no round trip at all");
+                .hasMessage("contains no round-trip times");
         assertThatThrownBy(() -> LatencyMatrix.of(List.of("a", "b"), new long[3]))
-                .hasMessage("must have 4 round trips, had 3");
+                .hasMessage("must have 4 round-trip times, had 3");
     }
 
     private static LatencyMatrix parse(String... lines) {

@@ -20,7 +20,8 @@ class SimFaultTest {
         sim.at(100 * MILLI, "crash 1", () -> sim.crash(1));
         sim.runUntil(1000 * MILLI);
 
-        assertThat(a.told(SimEvent.LinkClosed.class)).containsExactly(new SimEvent.LinkClosed(1, "process gone", true));
+        assertThat(a.told(SimEvent.LinkClosed.class))
+                .containsExactly(new SimEvent.LinkClosed(1, "process exited", true));
         assertThat(a.millisOf(SimEvent.LinkClosed.class)).containsExactly(110L);
         assertThat(sim.isAlive(1)).isFalse();
         assertThat(sim.process(1)).isEmpty();
@@ -51,7 +52,8 @@ class SimFaultTest {
         sim.at(15 * MILLI, "crash 1", () -> sim.crash(1));
         sim.runUntil(100 * MILLI);
 
-        assertThat(a.told(SimEvent.LinkClosed.class)).containsExactly(new SimEvent.LinkClosed(1, "process gone", true));
+        assertThat(a.told(SimEvent.LinkClosed.class))
+                .containsExactly(new SimEvent.LinkClosed(1, "process exited", true));
     }
 
     @Test
@@ -158,7 +160,8 @@ class SimFaultTest {
 
         sim.heal(partition);
         sim.runUntil(2000 * MILLI);
-        assertThat(a.told(SimEvent.LinkClosed.class)).containsExactly(new SimEvent.LinkClosed(1, "process gone", true));
+        assertThat(a.told(SimEvent.LinkClosed.class))
+                .containsExactly(new SimEvent.LinkClosed(1, "process exited", true));
     }
 
     @Test

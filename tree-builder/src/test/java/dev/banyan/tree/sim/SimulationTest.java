@@ -45,7 +45,7 @@ class SimulationTest {
 
         assertThatThrownBy(() -> sim.runUntil(1))
                 .isInstanceOf(SimViolation.class)
-                .hasMessageContaining("at one instant");
+                .hasMessageContaining("at the same instant");
     }
 
     @Test
@@ -118,7 +118,7 @@ class SimulationTest {
         assertThat(late.millisOf(SimEvent.Started.class)).containsExactly(300L);
         assertThat(sim.nodeCount()).isEqualTo(201);
         assertThat(sim.isAlive(100)).isFalse();
-        assertThatThrownBy(() -> sim.join(200, late)).hasMessageContaining("node 200 runs already");
+        assertThatThrownBy(() -> sim.join(200, late)).hasMessageContaining("node 200 is already running");
     }
 
     @Test

@@ -80,24 +80,24 @@ class MatrixFileTest {
     @CsvSource(
             delimiter = '#',
             value = {
-                "a,b/0,x/1,0 # m.csv, line 2, column 2 (a to b): 'x' is no number of milliseconds between 0 and 60000",
-                "a,b/0,1/-1,0 # line 3, column 1 (b to a): '-1' is no number",
-                "a,b/0,inf/1,0 # 'inf' is no number",
-                "a,b/0,70000/1,0 # '70000' is no number",
+                "a,b/0,x/1,0 # m.csv, line 2, column 2 (a to b): 'x' is not a number of milliseconds between 0 and 60000",
+                "a,b/0,1/-1,0 # line 3, column 1 (b to a): '-1' is not a number",
+                "a,b/0,inf/1,0 # 'inf' is not a number",
+                "a,b/0,70000/1,0 # '70000' is not a number",
                 "a,b/0,1,2/1,0 # line 2 (a): has 3 values",
                 "a,b/0/1,0 # line 2 (a): has 1 values",
                 "a,b/0,1 # names 2 points but has 1 lines",
-                "a,b/0,1/1,0/5,5 # names 2 points but has 3 lines of values; see line 4, which begins with '5'",
-                "a,b/ms,ms/0,1/1,0 # see line 2, which begins with 'ms'",
-                "a,b,a # line 1, column 3: the name 'a' stands in line 1, column 1 already",
+                "a,b/0,1/1,0/5,5 # names 2 points but has 3 lines of values; see line 4, which starts with '5'",
+                "a,b/ms,ms/0,1/1,0 # see line 2, which starts with 'ms'",
+                "a,b,a # line 1, column 3: the name 'a' already appears in line 1, column 1",
                 "a,,b # line 1, column 2: the name is empty",
-                "a,b/,/, # has no round trip at all",
-                "0,5/5,0 # has values only; write the names of the points into a line above them",
-                "b,a/5,0/0,5 # the columns are in another order than the lines, as b would be 5 ms from itself",
-                "x,a,b/a,0,1/c,1,0 # line 3, column 1: the name 'c' is not in the line of names",
-                "x,a,b/a,0,1 # names 'b' but has no line that begins with it",
-                "a;b/2;1,234/1,234;2 # line 2, column 2: '1,234' may have a decimal comma or one between thousands",
-                "a;b;c/0;1.5;2.5/1.5;0;3,5/2.5;3.5;0 # '3,5' is no number of milliseconds between 0 and 60000 with a decimal point",
+                "a,b/,/, # contains no round-trip times",
+                "0,5/5,0 # contains only values; add a first line with the names of the points",
+                "b,a/5,0/0,5 # columns and lines are in a different order (b would be 5 ms from itself)",
+                "x,a,b/a,0,1/c,1,0 # line 3, column 1: the name 'c' is not in the header line",
+                "x,a,b/a,0,1 # names 'b' but has no line that starts with it",
+                "a;b/2;1,234/1,234;2 # line 2, column 2: '1,234' is ambiguous: the comma may be a decimal or a thousands separator",
+                "a;b;c/0;1.5;2.5/1.5;0;3,5/2.5;3.5;0 # '3,5' is not a number of milliseconds between 0 and 60000 with a decimal point",
             })
     void errorsNameLineAndColumn(String lines, String message) {
         assertThatThrownBy(() -> MatrixFile.parse("m.csv", lines.replace('/', '\n')))
@@ -109,12 +109,11 @@ class MatrixFileTest {
     void refusesWhatIsNoTable() throws IOException {
         assertThatThrownBy(() -> MatrixFile.parse("m", "\n \n")).hasMessageContaining("m: is empty");
         assertThatThrownBy(() -> MatrixFile.parse("m", "a,b\n0,\"1\n1,0"))
-                .hasMessageContaining("m, line 2: is no line of a table");
+                .hasMessageContaining("m, line 2: invalid CSV");
         assertThatThrownBy(() -> MatrixFile.parse("m", "x" + ",x".repeat(5000))).hasMessageContaining("at most 4096");
         assertThatThrownBy(() -> MatrixFile.read(directory)).hasMessageContaining("is a directory");
-        assertThatThrownBy(() -> MatrixFile.read(directory.resolve("none")))
-                .hasMessageContaining("there is no such file");
+        assertThatThrownBy(() -> MatrixFile.read(directory.resolve("none"))).hasMessageContaining("no such file");
         Path file = Files.writeString(directory.resolve("m"), "Zürich,b", StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> MatrixFile.read(file)).hasMessageContaining("line 1 is not in UTF-8");
+        assertThatThrownBy(() -> MatrixFile.read(file)).hasMessageContaining("line 1 is not valid UTF-8");
     }
 }

@@ -55,11 +55,11 @@ public enum Contestant {
     /** What this machine or this build lacks for it, and how to get it; empty if it can take part. */
     Optional<String> obstacle() {
         if (Contestant.class.getClassLoader().getResource(peerClass.replace('.', '/') + ".class") == null) {
-            return Optional.of("it is not built; start the benchmark by ./banyan, or build with mvn -Ppeers");
+            return Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers");
         }
         if (program != null && Programs.find(program).isEmpty()) {
-            return Optional.of("there is no " + program + " on the PATH; install it (Debian, Ubuntu: apt-get install "
-                    + program + ")");
+            return Optional.of(
+                    program + " is not on the PATH; install it (Debian, Ubuntu: apt-get install " + program + ")");
         }
         return Optional.empty();
     }
@@ -69,8 +69,8 @@ public enum Contestant {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label().equals(label))
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("--contestants knows " + labels() + ", but not " + label));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--contestants must be chosen from " + labels() + ", was " + label));
     }
 
     private static String labels() {

@@ -49,8 +49,8 @@ public final class FanoutBench {
                     boolean tried = !isGivenUp(own);
                     own.add(tried ? turn(contestant) : null);
                     if (tried && isGivenUp(own) && round < options.rounds()) {
-                        watcher.note(contestant.label() + " has failed " + FAILURES_IN_A_ROW_MAX
-                                + " times in a row and is given up");
+                        watcher.note(contestant.label() + " failed " + FAILURES_IN_A_ROW_MAX
+                                + " times in a row; skipping its remaining rounds");
                     }
                 }
             }
@@ -58,7 +58,7 @@ public final class FanoutBench {
             crews.values().forEach(Crew::close);
         }
         if (turns.values().stream().flatMap(List::stream).allMatch(turn -> turn == null)) {
-            throw new BenchException("no contestant succeeded: "
+            throw new BenchException("all systems failed: "
                     + failures.entrySet().stream()
                             .map(each -> each.getKey().label() + ": " + String.join("; ", each.getValue()))
                             .collect(Collectors.joining("; ")));
@@ -77,8 +77,8 @@ public final class FanoutBench {
     private boolean takesPart(Contestant contestant) {
         Optional<String> obstacle = contestant.obstacle();
         obstacle.ifPresent(what -> {
-            watcher.note(contestant.label() + " is left out: " + what);
-            failures.put(contestant, new ArrayList<>(List.of("left out: " + what)));
+            watcher.note(contestant.label() + " is skipped: " + what);
+            failures.put(contestant, new ArrayList<>(List.of("skipped: " + what)));
         });
         return obstacle.isEmpty();
     }

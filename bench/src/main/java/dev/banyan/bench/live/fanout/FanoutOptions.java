@@ -44,14 +44,14 @@ public record FanoutOptions(
         Bounds.requireBetween("--window", 0, AHEAD_MAX, pace.aheadMax());
         Bounds.requireBetween("--rounds", 1, Integer.MAX_VALUE, rounds);
         if (window.compareTo(WINDOW_MIN) < 0) {
-            throw new IllegalArgumentException("--seconds must be 0.1 or more, was " + window.toMillis() / 1e3);
+            throw new IllegalArgumentException("--seconds must be at least 0.1, was " + window.toMillis() / 1e3);
         }
         if (warmUps.compilersRestMax().isNegative()) {
-            throw new IllegalArgumentException("--first-warm-up must be 0 or more, was "
+            throw new IllegalArgumentException("--first-warm-up must not be negative, was "
                     + warmUps.compilersRestMax().toMillis() / 1e3);
         }
         if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name one at least, and each once");
+            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
         }
     }
 }

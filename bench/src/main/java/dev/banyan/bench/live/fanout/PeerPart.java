@@ -43,7 +43,7 @@ public final class PeerPart implements Part {
             case "stop" -> Wire.object().put("end", publisher().stop());
             case "flaws" -> flaws(details.path("end").asLong());
             case "close" -> closed();
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         };
     }
 

@@ -110,8 +110,8 @@ final class Publisher {
             if (slowest > before) {
                 since = System.nanoTime();
             } else if (System.nanoTime() - since > STANDSTILL_MAX.toNanos()) {
-                throw new IOException("a subscriber got nothing for " + STANDSTILL_MAX.toSeconds() + " s while "
-                        + (number - slowest) + " messages were on their way to it: they are lost");
+                throw new IOException("a subscriber received nothing for " + STANDSTILL_MAX.toSeconds() + " s while "
+                        + (number - slowest) + " messages were in flight; they were lost");
             }
         }
         return false;

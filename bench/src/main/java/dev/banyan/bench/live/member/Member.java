@@ -12,6 +12,7 @@ import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +91,14 @@ public final class Member implements AutoCloseable {
         group().received()
                 .runWith(
                         Sink.foreach(each::accept)
-                                .mapMaterializedValue(done -> done.whenComplete((ended, error) ->
-                                        System.err.println("files end: " + (error == null ? "" : error)))),
+                                .mapMaterializedValue(done -> done.whenComplete((ended, error) -> System.err.println(
+                                        "the stream of received files ended: " + (error == null ? "" : error)))),
                         Application.SYSTEM);
     }
 
     /** Where the node stands. */
     public TreeSnapshot tree() {
-        return await(group().tree(), "looking at the tree");
+        return await(group().tree(), "reading the tree");
     }
 
     /**
@@ -124,7 +125,7 @@ public final class Member implements AutoCloseable {
         try {
             return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new BenchException(what + " took longer than " + PATIENCE.toSeconds() + " s", e);
+            throw new BenchException(what + " timed out after " + Durations.text(PATIENCE), e);
         } catch (ExecutionException | CompletionException e) {
             throw new BenchException(what + " failed: " + e.getCause(), e);
         } catch (InterruptedException e) {

@@ -74,7 +74,7 @@ public final class MemberPart implements Part {
             case "count" -> {
                 return Wire.object().put("bytes", bytes).put("gaps", gaps);
             }
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         }
         return Wire.object();
     }

@@ -46,7 +46,7 @@ public record CommandCost(double wallMillis, double cpuMillis) {
     static double childrenSeconds(String told) {
         List<MatchResult> all = TIME.matcher(told).results().toList();
         if (all.size() < 4) {
-            throw new BenchException("the shell told no times: " + told.strip());
+            throw new BenchException("the shell reported no CPU times: " + told.strip());
         }
         return seconds(all.get(all.size() - 2)) + seconds(all.get(all.size() - 1));
     }

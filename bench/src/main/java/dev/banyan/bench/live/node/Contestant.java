@@ -38,7 +38,7 @@ public enum Contestant {
                 || Contestant.class.getClassLoader().getResource(mainClass.replace('.', '/') + ".class") != null;
         return built
                 ? Optional.empty()
-                : Optional.of("it is not built; start the benchmark by ./banyan, or build with mvn -Ppeers");
+                : Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers");
     }
 
     /** @throws IllegalArgumentException naming those there are */
@@ -46,7 +46,7 @@ public enum Contestant {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label().equals(label))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--contestants must be of "
+                .orElseThrow(() -> new IllegalArgumentException("--contestants must be chosen from "
                         + Arrays.stream(values()).map(Contestant::label).collect(Collectors.joining(", ")) + ", was "
                         + label));
     }

@@ -18,7 +18,7 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
     private static final int SHOWN_THREADS = 12;
     private static final int DIGITS = 3;
     private static final double NANOS_PER_PERCENT = 1e7;
-    private static final String UNKNOWN = "ended or unnamed";
+    private static final String UNKNOWN = "exited or unnamed";
     private static final Pattern NUMBERS = Pattern.compile("[-#]?\\d+(?=\\D*$)");
 
     static IdleWindow between(ProcessWork begin, ProcessWork end) {

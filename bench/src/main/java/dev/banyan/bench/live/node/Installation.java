@@ -41,7 +41,7 @@ final class Installation {
                 .start();
         try {
             if (!build.waitFor(BUILD_MINUTES_MAX, TimeUnit.MINUTES) || build.exitValue() != 0) {
-                throw new BenchException("'" + launcher + " version' fails, or takes longer than " + BUILD_MINUTES_MAX
+                throw new BenchException("'" + launcher + " version' failed or took longer than " + BUILD_MINUTES_MAX
                         + " minutes; run it to see why");
             }
         } catch (InterruptedException e) {

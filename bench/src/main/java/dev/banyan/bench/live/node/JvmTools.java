@@ -27,7 +27,7 @@ final class JvmTools {
         return ask(pid, "GC.class_histogram").map(told -> {
             Matcher total = TOTAL.matcher(told);
             if (!total.find()) {
-                throw new BenchException("jcmd told no total of the objects of process " + pid);
+                throw new BenchException("jcmd reported no heap total for process " + pid);
             }
             return Long.parseLong(total.group(1));
         });

@@ -63,8 +63,8 @@ abstract class MemberProcess implements AutoCloseable {
         }
         throw new BenchException(name
                 + (process.isAlive()
-                        ? " is no member after " + JOIN_TIME.toSeconds() + " s"
-                        : " has ended with status " + process.exitValue())
+                        ? " did not join within " + JOIN_TIME.toSeconds() + " s"
+                        : " exited with status " + process.exitValue())
                 + PartProcess.wordsOf(log));
     }
 
@@ -83,7 +83,7 @@ abstract class MemberProcess implements AutoCloseable {
     /** @throws BenchException if it has ended */
     final void requireAlive() {
         if (!process.isAlive()) {
-            throw new BenchException(name + " has ended with status " + process.exitValue() + PartProcess.wordsOf(log));
+            throw new BenchException(name + " exited with status " + process.exitValue() + PartProcess.wordsOf(log));
         }
     }
 

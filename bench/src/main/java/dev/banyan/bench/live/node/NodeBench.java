@@ -48,7 +48,7 @@ public final class NodeBench {
         }
         if (contestants.values().stream()
                 .noneMatch(figures -> figures.failures().isEmpty())) {
-            throw new BenchException("no contestant succeeded: " + failures());
+            throw new BenchException("all systems failed: " + failures());
         }
         return new NodeReport(
                 options.nodes(),
@@ -62,8 +62,8 @@ public final class NodeBench {
     private void measure(Contestant contestant, Installation installation, Path directory) {
         Optional<String> obstacle = contestant.obstacle();
         if (obstacle.isPresent()) {
-            watcher.note(contestant.label() + " is left out: " + obstacle.get());
-            contestants.put(contestant.label(), NodeFigures.failed("left out: " + obstacle.get()));
+            watcher.note(contestant.label() + " is skipped: " + obstacle.get());
+            contestants.put(contestant.label(), NodeFigures.failed("skipped: " + obstacle.get()));
             return;
         }
         int done = contestants.size();
@@ -94,7 +94,7 @@ public final class NodeBench {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                watcher.note(command.getKey() + " is left out: " + e.getMessage());
+                watcher.note(command.getKey() + " is skipped: " + e.getMessage());
             }
         }
     }

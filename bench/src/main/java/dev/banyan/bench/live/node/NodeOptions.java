@@ -23,10 +23,10 @@ public record NodeOptions(List<Contestant> contestants, int nodes, Duration sett
         Bounds.requireBetween("--nodes", 1, NODES_MAX, nodes);
         Bounds.requireBetween("--commands", 1, COMMANDS_MAX, commands);
         if (window.compareTo(WINDOW_MIN) < 0) {
-            throw new IllegalArgumentException("--idle must be 100ms or more, was " + window.toMillis() + "ms");
+            throw new IllegalArgumentException("--idle must be at least 100ms, was " + window.toMillis() + "ms");
         }
         if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name one at least, and each once");
+            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
         }
     }
 }

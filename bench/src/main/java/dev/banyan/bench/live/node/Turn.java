@@ -55,7 +55,7 @@ final class Turn implements AutoCloseable {
         progress.accept("idle");
         List<IdleWindow> idle = watchIdle();
         members.forEach(MemberProcess::requireAlive);
-        progress.accept("looking at memory");
+        progress.accept("measuring memory");
         return figures(idle);
     }
 
@@ -121,7 +121,7 @@ final class Turn implements AutoCloseable {
     Map<String, List<String>> questions() throws IOException {
         Map<String, List<String>> questions = new LinkedHashMap<>();
         if (members.get(members.size() - 1) instanceof CommandMember asked) {
-            progress.accept("asking it");
+            progress.accept("measuring status requests");
             questions.put("banyan status", asked.statusCommand(installation));
             questions.put("curl", asked.curlCommand());
         }

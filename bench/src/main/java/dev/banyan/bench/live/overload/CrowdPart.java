@@ -45,7 +45,7 @@ public final class CrowdPart implements Part {
             case "gather" -> gather(details);
             case "pace" -> pace(details.path("nanos").asLong());
             case "count" -> Wire.object().put("messages", messages.get()).put("gaps", gaps.get());
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         };
     }
 

@@ -26,7 +26,7 @@ public record OverloadOptions(int children, int heapMegabytes, int sizeBytes, Sl
         Bounds.requireBetween("--heap", HEAP_MIN, HEAP_MAX, heapMegabytes);
         Bounds.requireBetween("--size", MessageLayout.BYTES_MIN, SIZE_MAX, sizeBytes);
         if (phase.compareTo(PHASE_MIN) < 0) {
-            throw new IllegalArgumentException("--seconds must be 0.1 or more, was " + phase.toMillis() / 1e3);
+            throw new IllegalArgumentException("--seconds must be at least 0.1, was " + phase.toMillis() / 1e3);
         }
     }
 }

@@ -84,7 +84,7 @@ final class BanyanChain {
         long deadline = System.nanoTime() + SHAPE_TIME.toNanos();
         for (JsonNode place = place(relay); !isRelay(place, count); place = place(relay)) {
             if (System.nanoTime() > deadline) {
-                throw new BenchException("the nodes formed another tree than a chain; the relay says " + place);
+                throw new BenchException("the nodes did not form a chain; the relay reports " + place);
             }
             Pause.of(LOOK_EVERY);
         }

@@ -30,7 +30,7 @@ public final class NioRelay implements Part {
         return switch (order) {
             case "listen" -> listen();
             case "connect" -> connect(details.path("port").asInt());
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         };
     }
 

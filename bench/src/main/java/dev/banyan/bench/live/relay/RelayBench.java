@@ -66,7 +66,7 @@ public final class RelayBench {
             case RelayOptions.NETTY -> SocketChain.start(fleet, contestant, NettyRelay.class, fanOut);
             case RelayOptions.BANYAN -> BanyanChain.start(fleet, contestant, fanOut);
             case RelayOptions.BANYAN_TLS -> BanyanChain.startWithTls(fleet, contestant, fanOut);
-            default -> throw new IllegalArgumentException("no such contestant: " + contestant);
+            default -> throw new IllegalArgumentException("unknown system: " + contestant);
         };
     }
 

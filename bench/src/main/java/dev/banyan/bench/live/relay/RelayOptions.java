@@ -109,18 +109,19 @@ public record RelayOptions(List<String> contestants, List<CellKey> cells, int ro
         contestants = List.copyOf(contestants);
         cells = List.copyOf(cells);
         if (rounds < 1) {
-            throw new IllegalArgumentException("--rounds must be 1 or more, was " + rounds);
+            throw new IllegalArgumentException("--rounds must be at least 1, was " + rounds);
         }
         if (window.compareTo(WINDOW_MIN) < 0) {
-            throw new IllegalArgumentException("--seconds must be 0.1 or more, was " + window.toMillis() / 1e3);
+            throw new IllegalArgumentException("--seconds must be at least 0.1, was " + window.toMillis() / 1e3);
         }
         for (String contestant : contestants) {
             if (!CONTESTANTS.contains(contestant)) {
-                throw new IllegalArgumentException("--contestants knows " + CONTESTANTS + ", but not " + contestant);
+                throw new IllegalArgumentException(
+                        "--contestants must be chosen from " + CONTESTANTS + ", was " + contestant);
             }
         }
         if (contestants.isEmpty()) {
-            throw new IllegalArgumentException("--contestants must name one at least");
+            throw new IllegalArgumentException("--contestants must name at least one system");
         }
     }
 }

@@ -42,7 +42,7 @@ final class SharedCertificate {
                             "PRIVATE KEY",
                             keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
         } catch (GeneralSecurityException | IOException e) {
-            throw new BenchException("no certificate for the nodes: " + e.getMessage(), e);
+            throw new BenchException("cannot create a certificate for the nodes: " + e.getMessage(), e);
         }
         return Map.of(
                 "banyan.security.certificate",

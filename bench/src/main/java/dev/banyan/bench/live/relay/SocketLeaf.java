@@ -28,7 +28,7 @@ public final class SocketLeaf implements Part {
         return switch (order) {
             case "listen" -> listen();
             case "count" -> Wire.object().put("bytes", bytes);
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         };
     }
 

@@ -33,7 +33,7 @@ public final class SocketSource implements Part {
             case "connect" -> channel = Loopback.connect(details.path("port").asInt());
             case "send" -> send(details.path("size").asInt());
             case "stop" -> stop();
-            default -> throw new IllegalArgumentException("unknown order " + order);
+            default -> throw new IllegalArgumentException("unknown command " + order);
         }
         return Wire.object();
     }

@@ -28,7 +28,7 @@ record Turn(double cpuSecondsPerGb, double megabytesPerSecond) {
             bytesPerSecond += end.grownSince(begin, "bytes") / end.secondsSince(begin) / leavesBegin.size();
         }
         if (bytesPerSecond <= 0) {
-            throw new BenchException("nothing came to the leaves in a whole window");
+            throw new BenchException("the leaves received nothing during a measurement");
         }
         double gigabytes = bytesPerSecond * relayEnd.secondsSince(relayBegin) / BYTES_PER_GB;
         return new Turn(relayEnd.cpuSecondsSince(relayBegin) / gigabytes, bytesPerSecond / BYTES_PER_MB);

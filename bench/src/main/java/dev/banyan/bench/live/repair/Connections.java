@@ -27,7 +27,7 @@ final class Connections {
      */
     static int cutAll() throws IOException {
         if (!Files.isDirectory(OWN_FILES) || !Epoll.isAvailable()) {
-            throw new IOException("connections can be cut on Linux only; choose another --fault");
+            throw new IOException("connections can be cut only on Linux; choose another --fault");
         }
         Set<String> established = established();
         int count = 0;

@@ -103,7 +103,7 @@ public final class RepairBench {
         JsonNode tree = publisher.await("tree", Wire.object(), PATIENCE).details();
         while (tree.path("subtree").size() != subscribers.size() || !Victim.isAny(tree)) {
             if (System.nanoTime() > deadline) {
-                throw new BenchException("the tree does not become whole again: " + tree);
+                throw new BenchException("the tree was not repaired: " + tree);
             }
             Pause.of(LOOK_EVERY);
             tree = publisher.await("tree", Wire.object(), PATIENCE).details();
@@ -131,7 +131,7 @@ public final class RepairBench {
         PartProcess struck = subscribers.stream()
                 .filter(part -> part.name().equals(victim.name()))
                 .findFirst()
-                .orElseThrow(() -> new BenchException("no process of the node " + victim.name()));
+                .orElseThrow(() -> new BenchException("no process for node " + victim.name()));
         List<PartProcess> survivors = new ArrayList<>(subscribers);
         if (options.fault() != Fault.CUT) {
             survivors.remove(struck);
@@ -199,8 +199,8 @@ public final class RepairBench {
                 return number;
             }
             if (System.nanoTime() > deadline) {
-                throw new BenchException("not all subscribers keep up with " + options.perSecond()
-                        + " messages per second on this machine; try fewer with --rate");
+                throw new BenchException("some subscribers cannot keep up with " + options.perSecond()
+                        + " messages per second on this machine; lower --rate");
             }
         }
     }

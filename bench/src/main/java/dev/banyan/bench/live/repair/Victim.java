@@ -23,8 +23,8 @@ record Victim(String name, int children) {
                 .max(Comparator.comparing(Map.Entry<String, Integer>::getValue)
                         .thenComparing(Map.Entry::getKey, Comparator.reverseOrder()))
                 .map(node -> new Victim(node.getKey(), node.getValue()))
-                .orElseThrow(() ->
-                        new BenchException("no node but the root has children; choose a smaller --fan-out: " + tree));
+                .orElseThrow(
+                        () -> new BenchException("only the root has children; choose a smaller --fan-out: " + tree));
     }
 
     /** Whether there is one. */

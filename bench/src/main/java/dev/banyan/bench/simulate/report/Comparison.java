@@ -30,7 +30,7 @@ public final class Comparison {
     private void add(JsonNode run) {
         JsonNode members = run.get("members");
         if (members == null || !members.isInt()) {
-            throw new IllegalArgumentException("it has no 'members'; write it with --json");
+            throw new IllegalArgumentException("it has no 'members' field; create it with --json");
         }
         JsonNode protocol = run.get("protocol");
         earlier.put(name(members.intValue(), protocol == null ? NICE : protocol.asText()), FlatFigures.of(run));
@@ -46,7 +46,7 @@ public final class Comparison {
         try {
             return new Comparison(new ObjectMapper().readTree(json));
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("it is no JSON (" + e.getOriginalMessage() + ")", e);
+            throw new IllegalArgumentException("it is not valid JSON (" + e.getOriginalMessage() + ")", e);
         }
     }
 
@@ -57,7 +57,7 @@ public final class Comparison {
             String name = name(run.members(), run.protocol());
             Map<String, JsonNode> before = earlier.get(name);
             if (before == null) {
-                lines.add(name + ": no earlier run of so many by that protocol");
+                lines.add(name + ": no earlier run with this size and protocol");
             } else {
                 lines.addAll(lines(name, before, FlatFigures.of(run)));
             }
@@ -82,12 +82,12 @@ public final class Comparison {
                 lines.add(gone + "  " + text(before.getOrDefault(gone, MissingNode.getInstance())) + " -> none");
             }
         }
-        lines.add(0, name + ": " + lines.size() + " figures differ, " + same + " are the same");
+        lines.add(0, name + ": " + lines.size() + " metrics differ, " + same + " are unchanged");
         return lines;
     }
 
     private static String name(int members, String protocol) {
-        return members + " members by " + protocol;
+        return members + " members with " + protocol;
     }
 
     private static boolean isSame(JsonNode was, JsonNode is) {

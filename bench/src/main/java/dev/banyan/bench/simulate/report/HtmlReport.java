@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The page of one run or of a sweep: plots and the table of all figures, in one file that needs no other. */
 public final class HtmlReport {
-    private static final String OURS = "Banyan by ";
+    private static final String OURS = "Banyan with ";
     private static final String PLAIN = "forwarding of ";
     private static final Axis MEMBERS = new Axis("members", true);
     private static final String HEAD = """
@@ -68,17 +68,16 @@ public final class HtmlReport {
 
     private String page() {
         StringBuilder page = new StringBuilder(HEAD);
-        page.append("<h1>Banyan, simulated</h1>\n<p><code>")
+        page.append("<h1>Banyan simulation</h1>\n<p><code>")
                 .append(Text.escaped(command))
                 .append("</code></p>\n<div class=\"plots\">\n");
         plots().forEach(plot -> page.append(plot.svg()));
-        page.append("</div>\n<p>Stretch: delay along the tree over the direct delay. ")
+        page.append("</div>\n<p>Stretch: delay along the tree divided by the direct delay. ")
                 .append(stressMeans());
-        page.append(
-                " Forwarding of nice: the paper's rule (Banerjee et al. 2002), a packet to all cluster peers, over the"
-                        + " same clusters at the same moment; its fan-out has no bound. Forwarding of narada: its paper's"
-                        + " (Chu et al. 2000), along the mesh by a tree for each source, over all sources. Control: bytes of"
-                        + " all messages a member sends.</p>\n");
+        page.append(" Forwarding of nice: as in its paper (Banerjee et al. 2002), each packet is sent to all"
+                + " cluster peers, over the same clusters at the same moment, with unbounded fan-out."
+                + " Forwarding of narada: as in its paper (Chu et al. 2000), along one tree per source in"
+                + " the mesh, over all sources. Control: bytes of all messages that a member sends.</p>\n");
         table(page);
         return page.append("</html>\n").toString();
     }
@@ -96,7 +95,7 @@ public final class HtmlReport {
         }
         List<SimulationRun> largest = largest();
         String of = sizes() > 1 ? ", " + largest.get(0).figures().members() + " members" : "";
-        Plot stretch = new Plot("Stretch" + of, new Axis("stretch", true), new Axis("part of members", false));
+        Plot stretch = new Plot("Stretch" + of, new Axis("stretch", true), new Axis("fraction of members", false));
         largest.forEach(run -> stretch.curve(ours(run), run.curves().stretch()));
         largest.forEach(run -> stretch.curve(plain(run), run.curves().plainStretch()));
         plots.add(stretch);
@@ -109,8 +108,8 @@ public final class HtmlReport {
         if (largest.get(0).figures().faults() != null) {
             Plot delivery = new Plot(
                     "Delivery during " + largest.get(0).figures().scenario() + of,
-                    new Axis("virtual time a packet was sent (s)", false),
-                    new Axis("part of members that got it", false));
+                    new Axis("virtual send time (s)", false),
+                    new Axis("fraction of members reached", false));
             largest.forEach(run -> delivery.curve(ours(run), run.curves().delivery()));
             plots.add(delivery);
         }
@@ -125,28 +124,28 @@ public final class HtmlReport {
                 PathFigures::stressMean,
                 MeshFigures::stressMean));
         plots.add(versusMembers(
-                "Stress, largest",
+                "Stress, maximum",
                 "copies on the most stressed link",
                 SimulationFigures::stressMax,
                 PathFigures::stressMax,
                 MeshFigures::stressMax));
         plots.add(versusMembers(
-                "Copies that one member sends at most",
+                "Maximum copies sent by one member",
                 "copies",
                 SimulationFigures::outDegreeMax,
                 PathFigures::outDegreeMax,
                 mesh -> null));
         plots.add(versusMembers(
-                "Stretch of the 90th percentile",
+                "Stretch, 90th percentile",
                 "stretch",
                 SimulationFigures::stretchP90,
                 PathFigures::stretchP90,
                 MeshFigures::rdpP90));
         Plot control = new Plot("Control traffic", MEMBERS, new Axis("bytes per member and second", false));
         for (String protocol : protocols()) {
-            control.curve("mean by " + protocol, points(protocol, SimulationFigures::controlBytesPerMemberPerSecond))
+            control.curve("mean with " + protocol, points(protocol, SimulationFigures::controlBytesPerMemberPerSecond))
                     .curve(
-                            "99th percentile by " + protocol,
+                            "99th percentile with " + protocol,
                             points(protocol, SimulationFigures::controlBytesPerSecondP99));
         }
         plots.add(control);

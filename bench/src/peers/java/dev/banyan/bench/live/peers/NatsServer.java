@@ -32,7 +32,7 @@ final class NatsServer implements AutoCloseable {
      */
     static NatsServer start(Path directory) throws IOException {
         Files.createDirectories(directory);
-        Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException("there is no " + PROGRAM));
+        Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException(PROGRAM + " is not on the PATH"));
         List<String> command =
                 List.of(program.toString(), "--addr=127.0.0.1", "--port=-1", "--ports_file_dir=" + directory);
         return new NatsServer(
@@ -53,7 +53,7 @@ final class NatsServer implements AutoCloseable {
         long deadline = System.nanoTime() + patience.toNanos();
         while (System.nanoTime() < deadline) {
             if (!process.isAlive()) {
-                throw new IOException(PROGRAM + " has ended with status " + process.exitValue());
+                throw new IOException(PROGRAM + " exited with status " + process.exitValue());
             }
             String address = toldAddress();
             if (!address.isEmpty()) {
@@ -61,7 +61,7 @@ final class NatsServer implements AutoCloseable {
             }
             Pause.of(LOOK_EVERY);
         }
-        throw new IOException(PROGRAM + " has not told its port within " + patience.toSeconds() + " s");
+        throw new IOException(PROGRAM + " did not report its port within " + patience.toSeconds() + " s");
     }
 
     private String toldAddress() throws IOException {

@@ -51,9 +51,9 @@ class FanoutBenchTest {
         assertThat(report.contestants().get("nats").failures())
                 .singleElement()
                 .asString()
-                .startsWith("left out: ")
+                .startsWith("skipped: ")
                 .contains("./banyan");
-        assertThat(notes).singleElement().asString().startsWith("nats is left out: ");
+        assertThat(notes).singleElement().asString().startsWith("nats is skipped: ");
     }
 
     @Test
@@ -62,7 +62,7 @@ class FanoutBenchTest {
 
         assertThatThrownBy(bench::run)
                 .isInstanceOf(BenchException.class)
-                .hasMessageStartingWith("no contestant succeeded: jgroups: left out: ");
+                .hasMessageStartingWith("all systems failed: jgroups: skipped: ");
     }
 
     @Test

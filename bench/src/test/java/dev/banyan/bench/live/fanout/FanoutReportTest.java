@@ -113,6 +113,6 @@ class FanoutReportTest {
                         1,
                         AT_ONCE,
                         Duration.ofSeconds(1)))
-                .hasMessageContaining("each once");
+                .hasMessageContaining("without duplicates");
     }
 }

@@ -47,8 +47,8 @@ class NodeBenchTest {
         assertThat(report.contestants().get("jgroups").failures())
                 .singleElement()
                 .asString()
-                .startsWith("left out: it is not built");
-        assertThat(notes).singleElement().asString().startsWith("jgroups is left out: ");
+                .startsWith("skipped: it is not built");
+        assertThat(notes).singleElement().asString().startsWith("jgroups is skipped: ");
     }
 
     @Test
@@ -67,16 +67,17 @@ class NodeBenchTest {
 
         assertThatThrownBy(bench::run)
                 .isInstanceOf(BenchException.class)
-                .hasMessageStartingWith("no contestant succeeded: jgroups: left out: ");
+                .hasMessageStartingWith("all systems failed: jgroups: skipped: ");
     }
 
     @Test
     void refusesOptionsThatMeanNothing() {
         assertThatThrownBy(() -> brief(0, Contestant.BANYAN)).hasMessage("--nodes must be 1 to 32, was 0");
-        assertThatThrownBy(() -> brief(1, Contestant.BANYAN, Contestant.BANYAN)).hasMessageContaining("each once");
+        assertThatThrownBy(() -> brief(1, Contestant.BANYAN, Contestant.BANYAN))
+                .hasMessageContaining("without duplicates");
         assertThatThrownBy(() -> Contestant.of("smoke-signals")).hasMessageContaining("embedded");
         assertThatThrownBy(() -> new NodeOptions(List.of(Contestant.BANYAN), 1, Duration.ZERO, Duration.ofMillis(5), 1))
-                .hasMessage("--idle must be 100ms or more, was 5ms");
+                .hasMessage("--idle must be at least 100ms, was 5ms");
     }
 
     @Test

@@ -373,7 +373,7 @@ class CommandsOnNodesTest {
         leaving.close();
 
         assertThat(writing.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.FAILED);
-        assertThat(writer.err()).contains("publishes nothing more: this node leaves the group");
+        assertThat(writer.err()).contains("has stopped: this node is leaving the group");
     }
 
     @Test

@@ -180,7 +180,11 @@ class DoctorTest {
     @Test
     void namesTheOtherClusterThatASeedIsOf() {
         onlyProblem(joining().with("banyan.cluster", "shop"), "seeds")
-                .contains(other.controlAddress(), "is of cluster 'shop'", "of 'banyan'", "set banyan.cluster");
+                .contains(
+                        other.controlAddress(),
+                        "belongs to cluster 'shop'",
+                        "belongs to 'banyan'",
+                        "set banyan.cluster");
     }
 
     /** Who listens and accepts nobody: once its queue is full, Linux drops what else comes, as a firewall does. */

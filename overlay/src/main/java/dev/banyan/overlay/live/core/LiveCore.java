@@ -176,7 +176,8 @@ public final class LiveCore {
         begin(nowNanos);
         Stream stream = state.newStream(id, true);
         if (stream == null) {
-            state.emit(new LiveEffect.PublisherFailed(id, "this node has no room for another stream"));
+            state.emit(new LiveEffect.PublisherFailed(
+                    id, "this node has reached its stream limit (banyan.live.stream-limit)"));
         } else {
             stream.restart(Position.START);
             state.memory.began();
@@ -197,7 +198,7 @@ public final class LiveCore {
         state.nowNanos = nowNanos;
         Stream stream = state.streams.get(id);
         if (stream == null || !stream.local || stream.isEnded() || stream.have + bytes > stream.limit) {
-            throw new IllegalStateException("published " + bytes + " bytes that " + id + " has no room for");
+            throw new IllegalStateException("published " + bytes + " bytes for which " + id + " has no room");
         }
         stream.have += bytes;
         state.flowBytes += bytes;

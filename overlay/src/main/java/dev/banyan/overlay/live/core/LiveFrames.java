@@ -40,14 +40,14 @@ final class LiveFrames {
             drop(handle, bytes, DropReason.NOT_WANTED);
         } else if (channel == null) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
-            parts.neighbours().fail(link, "data of stream " + alias + ", which was not told");
+            parts.neighbours().fail(link, "data for stream " + alias + ", which was not announced");
         } else if (offset < 0 || bytes <= 0 || end > channel.grantedUntil) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
             parts.neighbours()
                     .fail(
                             link,
-                            "data of " + channel.stream.id + " from " + offset + " to " + end
-                                    + " beyond the grant up to " + channel.grantedUntil);
+                            "data for " + channel.stream.id + " from " + offset + " to " + end
+                                    + " exceeds the credit, which ends at " + channel.grantedUntil);
         } else {
             take(channel, offset, bytes, handle);
         }
@@ -97,7 +97,7 @@ final class LiveFrames {
         /** Closes the link unless what came is what a peer in that role may say. */
         private boolean isFrom(boolean child, String what) {
             if (link.isChild() != child) {
-                parts.neighbours().fail(link, what + " from a " + (child ? "parent" : "child"));
+                parts.neighbours().fail(link, "unexpected " + what + " from a " + (child ? "parent" : "child"));
                 return false;
             }
             return true;
@@ -106,7 +106,10 @@ final class LiveFrames {
         @Override
         public void streamTold(LiveFrame.StreamTold frame) {
             if (!link.isNextPeerAlias(frame.alias())) {
-                parts.neighbours().fail(link, "stream " + frame.stream() + " told under the number " + frame.alias());
+                parts.neighbours()
+                        .fail(
+                                link,
+                                "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
             Stream stream = known(frame);
@@ -159,7 +162,7 @@ final class LiveFrames {
                     parts.upstreams().saysWhatItHas(channel);
                     state.touch(channel.stream);
                 } else if (!link.hasGiven(held.alias())) {
-                    parts.neighbours().fail(link, "a position of stream " + held.alias() + ", which was not told");
+                    parts.neighbours().fail(link, "position for stream " + held.alias() + ", which was not announced");
                     return;
                 }
             }
@@ -172,7 +175,7 @@ final class LiveFrames {
                 parts.neighbours()
                         .fail(
                                 link,
-                                "a grant for stream " + frame.alias() + " from " + frame.from() + " to "
+                                "invalid credit range for stream " + frame.alias() + ": " + frame.from() + " to "
                                         + frame.until());
                 return;
             }
@@ -196,7 +199,7 @@ final class LiveFrames {
 
         @Override
         public void grantAhead(LiveFrame.GrantAhead frame) {
-            if (!isFrom(true, "a grant for what was not told")) {
+            if (!isFrom(true, "credit for an unannounced stream")) {
                 return;
             }
             Channel channel = link.byPeerAlias(frame.alias());
@@ -204,8 +207,8 @@ final class LiveFrames {
                 parts.neighbours()
                         .fail(
                                 link,
-                                "a grant for its own stream " + frame.alias() + " from " + frame.from() + " to "
-                                        + frame.until());
+                                "invalid credit range for the peer's own stream " + frame.alias() + ": " + frame.from()
+                                        + " to " + frame.until());
                 return;
             }
             if (channel != null && isServedFrom(channel, frame.from())) {
@@ -235,28 +238,28 @@ final class LiveFrames {
 
         @Override
         public void interest(LiveFrame.Interest frame) {
-            if (isFrom(false, "wishes")) {
+            if (isFrom(false, "topic interests")) {
                 parts.interests().parentWants(link, frame.wishes());
             }
         }
 
         @Override
         public void topicSynced(LiveFrame.TopicSynced frame) {
-            if (isFrom(false, "the word that all is told of " + frame.topic())) {
+            if (isFrom(false, "synchronization marker for topic " + frame.topic())) {
                 parts.reports().answered(link, frame.topic());
             }
         }
 
         @Override
         public void report(LiveFrame.Report frame) {
-            if (isFrom(true, "a report")) {
+            if (isFrom(true, "report")) {
                 parts.reports().apply(link, frame, parts.interests());
             }
         }
 
         @Override
         public void floors(LiveFrame.Floors frame) {
-            if (!isFrom(false, "floors")) {
+            if (!isFrom(false, "low watermarks")) {
                 return;
             }
             if (link == state.parent && !frame.term().equals(state.term)) {
@@ -284,7 +287,7 @@ final class LiveFrames {
 
         @Override
         public void struck(LiveFrame.Struck frame) {
-            if (isFrom(false, "a list of the departed")) {
+            if (isFrom(false, "list of evicted members")) {
                 parts.rootDuty().departed(frame.departed());
             }
         }
@@ -293,7 +296,8 @@ final class LiveFrames {
         public void ended(LiveFrame.Ended frame) {
             Stream stream = state.streams.get(frame.stream());
             if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
-                parts.neighbours().fail(link, "the end of " + stream.id + ", whose publisher is open at this node");
+                parts.neighbours()
+                        .fail(link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
                 return;
             }
             parts.endings().told(link, frame);
@@ -301,7 +305,7 @@ final class LiveFrames {
 
         @Override
         public void forget(LiveFrame.Forget frame) {
-            if (isFrom(false, "the order to forget " + frame.stream())) {
+            if (isFrom(false, "request to forget " + frame.stream())) {
                 parts.endings().forgetTold(frame);
             }
         }
@@ -329,7 +333,7 @@ final class LiveFrames {
 
         @Override
         public void resumed(LiveFrame.Resumed frame) {
-            if (isFrom(false, "the return of " + frame.stream())) {
+            if (isFrom(false, "request to resume " + frame.stream())) {
                 parts.endings().resumeTold(link, frame.stream());
             }
         }
@@ -347,7 +351,7 @@ final class LiveFrames {
 
         @Override
         public void leaving(LiveFrame.Leaving frame) {
-            if (isFrom(true, "a farewell")) {
+            if (isFrom(true, "leave notice")) {
                 link.leaving = true;
             }
         }

@@ -15,7 +15,8 @@ public record Position(long number, long offset) implements Comparable<Position>
 
     public Position {
         if (number < 0 || offset < 0) {
-            throw new IllegalArgumentException("a position must not be negative: " + number + " at " + offset);
+            throw new IllegalArgumentException(
+                    "a position must not be negative, was message " + number + " at offset " + offset);
         }
     }
 

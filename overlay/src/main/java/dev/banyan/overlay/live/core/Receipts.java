@@ -33,12 +33,12 @@ final class Receipts {
     void asked(StreamId id, long number, long end) {
         Stream stream = state.streams.get(id);
         if (stream == null || !stream.local) {
-            state.emit(new LiveEffect.PublisherFailed(id, "no publisher of this node is open there"));
+            state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
             return;
         }
         Deque<Waiting> line = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
         if (line.size() >= state.settings.receiptLimit()) {
-            state.refuse("receipt for message " + number + " of " + id, "receipt-limit");
+            state.refuse("acknowledgement of message " + number + " of " + id, "receipt-limit");
         } else {
             line.add(new Waiting(number, end, state.term != null));
             floorChanged(stream);
@@ -84,7 +84,8 @@ final class Receipts {
         Deque<Waiting> line = waiting.remove(stream);
         if (line != null && !line.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
-                    stream, "it was forgotten before this node heard that all have message " + line.peek().number));
+                    stream,
+                    "the stream was discarded before all subscribers had acknowledged message " + line.peek().number));
         }
         audiencesTold.remove(stream);
     }

@@ -125,7 +125,7 @@ final class Reports {
         if (departed.size() < state.settings.departedLimit()) {
             departed.add(member);
         } else {
-            state.refuse("the name of " + member.member() + " for receipts", "departed-limit");
+            state.refuse("departed member " + member.member() + " in acknowledgements", "departed-limit");
         }
     }
 

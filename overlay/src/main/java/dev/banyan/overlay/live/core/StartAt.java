@@ -17,7 +17,7 @@ public record StartAt(long number) {
 
     public StartAt {
         if (number < 0) {
-            throw new IllegalArgumentException("the first message wanted must not be negative: " + number);
+            throw new IllegalArgumentException("the first message number must not be negative, was " + number);
         }
     }
 

@@ -236,8 +236,8 @@ final class Stream {
 
     void appended(Position boundary, long next, long markStepBytes) {
         if (boundary.offset() > have || boundary.offset() < last.offset()) {
-            throw new IllegalStateException(
-                    id + ": a message boundary at " + boundary + " after " + last + " in a log up to " + have);
+            throw new IllegalStateException(id + ": invalid message boundary at " + boundary + " after " + last
+                    + " in a log that ends at " + have);
         }
         last = boundary;
         nextEnd = next;

@@ -16,7 +16,7 @@ public record StreamId(String topic, NodeId publisher, int number) implements Co
     public StreamId {
         checkedTopic(topic);
         if (number < 1) {
-            throw new IllegalArgumentException("the number of a publisher must be positive: " + number);
+            throw new IllegalArgumentException("the publisher number must be positive, was " + number);
         }
     }
 
@@ -27,13 +27,13 @@ public record StreamId(String topic, NodeId publisher, int number) implements Co
      */
     public static String checkedTopic(String topic) {
         if (topic.isBlank() || topic.length() > TOPIC_CHARS_MAX) {
-            throw new IllegalArgumentException("a topic must have 1 to " + TOPIC_CHARS_MAX
-                    + " characters and not be blank; had " + topic.length() + " characters");
+            throw new IllegalArgumentException("a topic name must have 1 to " + TOPIC_CHARS_MAX
+                    + " characters and must not be blank; had " + topic.length() + " characters");
         }
         for (int i = 0; i < topic.length(); i++) {
             if (Character.isISOControl(topic.charAt(i)) || isLoneSurrogate(topic, i)) {
                 throw new IllegalArgumentException(
-                        "a topic must not have control characters and half characters; had one " + "with the code "
+                        "a topic name must not contain control characters or unpaired surrogates; found code "
                                 + (int) topic.charAt(i) + " at index " + i);
             }
         }

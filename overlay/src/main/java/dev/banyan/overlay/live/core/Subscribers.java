@@ -13,13 +13,16 @@ final class Subscribers {
             state.refuse("subscription to " + name, "subscription-limit");
             fail(
                     number,
-                    "this node has " + state.settings.subscriptionLimit() + " subscriptions"
-                            + " (banyan.live.subscription-limit)");
+                    "this node has reached its limit of " + state.settings.subscriptionLimit()
+                            + " subscriptions (banyan.live.subscription-limit)");
             return;
         }
         Topic topic = state.topic(name);
         if (topic == null) {
-            fail(number, "this node knows " + state.settings.topicLimit() + " topics (banyan.live.topic-limit)");
+            fail(
+                    number,
+                    "this node has reached its limit of " + state.settings.topicLimit()
+                            + " topics (banyan.live.topic-limit)");
             return;
         }
         Subscription subscription = new Subscription(number, topic, start, policy);

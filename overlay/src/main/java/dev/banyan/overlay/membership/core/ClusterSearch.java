@@ -96,7 +96,7 @@ final class ClusterSearch {
         } else {
             effects.add(new MembershipEffect.Hail(asked));
             if (!wasMember && isOutOfReachOf(asked)) {
-                warn("looks for its cluster at " + shortened(asked) + ", but " + outOfReach());
+                warn("is looking for its cluster at " + shortened(asked) + ", but " + outOfReach());
             }
         }
     }
@@ -164,7 +164,7 @@ final class ClusterSearch {
     /** See {@link MembershipCore#unfit}. */
     void unfit(String address, String obstacle) {
         if (unfit.size() < UNFIT_MAX && unfit.put(address, obstacle) == null) {
-            warn("has no dealings with another node: " + obstacle);
+            warn("ignores an incompatible node: " + obstacle);
         }
     }
 
@@ -266,15 +266,13 @@ final class ClusterSearch {
     /** What the node waits for, in words. */
     String waitsFor(long nowNanos) {
         List<String> asked = asked();
-        return "has not been in a cluster for "
-                + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos)
-                + " s: none of " + shortened(asked)
-                + " has taken it in as a member; it keeps trying"
+        return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
+                + shortened(asked) + " has admitted it; still trying"
                 + hindrances().map(known -> ". " + known).orElse("")
                 + (isOutOfReachOf(asked) ? ", but " + outOfReach() : "")
-                + ". Any living member will do as a seed"
-                + " (banyan.seed-nodes), written host:port exactly as that node advertises itself; and it must have"
-                + " certificates of the same authority as this node, or none as this node (banyan.security)";
+                + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
+                + " advertises, and that both nodes have certificates from the same CA or both have none"
+                + " (banyan.security)";
     }
 
     /** Why no place that was looked at can take this node in, in words; empty if that is not certain. */
@@ -306,8 +304,8 @@ final class ClusterSearch {
     }
 
     private String outOfReach() {
-        return "it tells others that it is at " + self.address()
-                + ", which only this machine reaches: set banyan.control.host and banyan.link.host to an address of this"
-                + " machine that they reach";
+        return "it advertises " + self.address()
+                + ", which is reachable only from this machine: set banyan.control.host and banyan.link.host"
+                + " to an address that other nodes can reach";
     }
 }

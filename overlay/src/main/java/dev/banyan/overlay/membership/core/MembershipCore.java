@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -149,8 +150,8 @@ public final class MembershipCore {
             }
             if (verdict.stepOut()) {
                 search.cutOff();
-                movesBecause = "it has not reached the larger part of its cluster for "
-                        + settings.downAfter().toSeconds() + " s";
+                movesBecause =
+                        "it could not reach the majority of its cluster for " + Durations.text(settings.downAfter());
                 movesNanos = nowNanos;
             }
         }
@@ -161,7 +162,7 @@ public final class MembershipCore {
     public List<MembershipEffect> removed(long nowNanos) {
         if (!leaving) {
             String own = movesBecause;
-            rebuild(nowNanos, own != null ? own : "the cluster took this node for dead and downed it");
+            rebuild(nowNanos, own != null ? own : "the cluster considered this node dead and downed it");
         }
         return take();
     }
@@ -235,8 +236,8 @@ public final class MembershipCore {
         boolean stranger = !addresses.contains(address) && !address.equals(self.address());
         if (isSettled() && stranger && other.isLargerThan(size())) {
             search.aimAt(address);
-            movesBecause = "another part of the cluster is larger: " + other.members() + " members at " + address
-                    + ", here " + size().members();
+            movesBecause = "another partition of the cluster is larger: " + other.members() + " members at " + address
+                    + ", " + size().members() + " in this one";
             // So that a large splinter does not fall silent at one moment.
             movesNanos = nowNanos + ClusterSearch.staggered(self, settings.hailEvery());
         }
@@ -259,7 +260,7 @@ public final class MembershipCore {
             if (nowNanos - since >= patience * settings.hailEvery().toNanos()) {
                 search.aimAt(address);
                 movesBecause =
-                        address + " is there again, and this part of the cluster and it took each other for dead";
+                        address + " is reachable again after both partitions of the cluster had downed each other";
                 movesNanos = nowNanos;
             }
         }
@@ -410,8 +411,10 @@ public final class MembershipCore {
             conflictNanos = nowNanos;
         } else if (nowNanos - conflictNanos >= settings.nameConflictAfter().toNanos()) {
             conflictNanos = Long.MAX_VALUE;
-            effects.add(new MembershipEffect.GiveUp("another node named " + self.name() + " runs at " + twin.address()
-                    + "; names are unique in a cluster: give this one another name (banyan.name), or stop the other"));
+            effects.add(
+                    new MembershipEffect.GiveUp("another node named " + self.name() + " is running at " + twin.address()
+                            + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
+                            + " one"));
         }
     }
 

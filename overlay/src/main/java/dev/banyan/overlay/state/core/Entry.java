@@ -24,7 +24,7 @@ public record Entry(String owner, String table, long life, long number, long wri
         requireTable(table);
         if (owner.isBlank() || life < 0 || number < 1) {
             throw new IllegalArgumentException(
-                    "an entry of owner '" + owner + "', life " + life + ", number " + number);
+                    "invalid entry: owner '" + owner + "', incarnation " + life + ", number " + number);
         }
     }
 
@@ -35,8 +35,8 @@ public record Entry(String owner, String table, long life, long number, long wri
      */
     public static String requireTable(String table) {
         if (table.isBlank() || table.length() > TABLE_CHARS_MAX || table.equals(".") || table.equals("..")) {
-            throw new IllegalArgumentException("the name of a table has 1 to " + TABLE_CHARS_MAX
-                    + " characters and is not blank, was '" + table + "'");
+            throw new IllegalArgumentException("a table name must have 1 to " + TABLE_CHARS_MAX
+                    + " characters and must not be blank, was '" + table + "'");
         }
         return table;
     }

@@ -79,8 +79,8 @@ public final class StateCore {
         }
         Entry entry = new Entry(self, table, life, number + 1, writtenMillis, value);
         if (!hasRoomFor(entry, before)) {
-            return Optional.of("all values of the group together take " + entries.bytes() + " bytes here, at most "
-                    + settings.totalBytesMax() + " are kept (banyan.state.memory)");
+            return Optional.of("the group's values use " + entries.bytes() + " bytes on this node; the limit is "
+                    + settings.totalBytesMax() + " (banyan.state.memory)");
         }
         take(entry, null);
         flush();

@@ -24,7 +24,8 @@ public sealed interface StateMessage {
         public Buckets {
             digests = List.copyOf(digests);
             if (digests.size() != Entries.BUCKETS) {
-                throw new IllegalArgumentException("digests of " + digests.size() + " buckets, not " + Entries.BUCKETS);
+                throw new IllegalArgumentException(
+                        "received digests of " + digests.size() + " buckets; expected " + Entries.BUCKETS);
             }
         }
 

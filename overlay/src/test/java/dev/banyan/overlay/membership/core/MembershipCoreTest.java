@@ -87,7 +87,7 @@ class MembershipCoreTest {
     void aNodeThatOnlyItsMachineReachesSaysSoAtOnceAndWhenItComplains() {
         NodeId local = new NodeId("local", 1, "127.0.0.1:4711");
         String reason =
-                "but it tells others that it is at 127.0.0.1:4711, which only this machine reaches: set banyan.control.host";
+                "but it advertises 127.0.0.1:4711, which is reachable only from this machine: set banyan.control.host";
         MembershipCore unreachable =
                 new MembershipCore(local, List.of("127.0.0.1:1", "10.0.0.7:1"), List.of(), SETTINGS, FIRST_TURN);
         assertThat(unreachable.started(0))
@@ -269,7 +269,7 @@ class MembershipCoreTest {
         assertThat(core.unfit("s1:1", "s1:1 is too old: upgrade it"))
                 .singleElement()
                 .satisfies(said -> assertThat(((MembershipEffect.Warn) said).message())
-                        .isEqualTo("node self has no dealings with another node: s1:1 is too old: upgrade it"));
+                        .isEqualTo("node self ignores an incompatible node: s1:1 is too old: upgrade it"));
         assertThat(core.unfit("s1:1", "s1:1 is too old: upgrade it")).isEmpty();
         assertThat(core.waitsFor(0)).contains("s1:1 is too old: upgrade it");
         assertThat(core.obstacle()).as("the other seed may take it in").isEmpty();
@@ -323,7 +323,7 @@ class MembershipCoreTest {
         assertThat(core.removed(nowNanos))
                 .singleElement()
                 .satisfies(effect ->
-                        assertThat(((MembershipEffect.Rebuild) effect).cause()).contains("larger part", "60 s"));
+                        assertThat(((MembershipEffect.Rebuild) effect).cause()).contains("majority", "60 s"));
         core.started(nowNanos);
         assertThat(pass(5)).containsExactly(new MembershipEffect.Found());
     }
@@ -434,8 +434,8 @@ class MembershipCoreTest {
         assertThat(pass(10)).containsExactly(new MembershipEffect.StepOut());
         assertThat(core.removed(nowNanos))
                 .singleElement()
-                .satisfies(effect ->
-                        assertThat(((MembershipEffect.Rebuild) effect).cause()).contains("3 members at x:1", "here 2"));
+                .satisfies(effect -> assertThat(((MembershipEffect.Rebuild) effect).cause())
+                        .contains("3 members at x:1", "2 in this one"));
         core.started(nowNanos);
         ClusterSize leftBehind = new ClusterSize(1, "host1:1");
         assertThat(core.met(nowNanos, "host1:1", leftBehind)).isEmpty();
