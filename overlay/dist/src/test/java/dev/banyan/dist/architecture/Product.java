@@ -8,11 +8,15 @@ import com.tngtech.archunit.core.importer.ImportOption;
 final class Product {
     static final String PACKAGE = "dev.banyan";
 
+    /** Imported once per JVM, because the import takes several seconds. */
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .importPackages(PACKAGE);
+
     private Product() {}
 
     static JavaClasses classes() {
-        return new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages(PACKAGE);
+        return CLASSES;
     }
 }

@@ -118,6 +118,8 @@ final class Checkout implements AutoCloseable {
         Files.copy(launcher, root.resolve("banyan"), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
         write("pom.xml", "<project/>");
         write(".mvn/jvm.config", "");
+        write("overlay/server/pom.xml", "<project/>");
+        write("overlay/server/src/main/java/Main.java", "class Main {}");
         write("bench/pom.xml", "<project/>");
         write("bench/src/main/java/A.java", "class A {}");
         tools = Files.createDirectories(directory.resolve("tools"));

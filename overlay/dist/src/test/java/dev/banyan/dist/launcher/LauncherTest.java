@@ -77,6 +77,17 @@ class LauncherTest {
     }
 
     @Test
+    void buildsWhenANestedModuleChanges() throws Exception {
+        checkout.run();
+        checkout.write("overlay/server/src/main/java/Main.java", "class Changed {}");
+        checkout.run();
+        checkout.write("overlay/server/pom.xml", "<project></project>");
+        checkout.run();
+
+        assertThat(checkout.builds()).isEqualTo(3);
+    }
+
+    @Test
     void buildsWhenASourceIsRenamed() throws Exception {
         checkout.run();
         checkout.write("overlay/src/main/resources/a.conf", "");

@@ -45,9 +45,11 @@ class PackagesTest {
                         top + "/conf/node-1.conf",
                         top + "/conf/node.conf.template",
                         top + "/lib/banyan-bench-" + VERSION + ".jar",
+                        top + "/lib/banyan-server-" + VERSION + ".jar",
+                        top + "/lib/banyan-sim-" + VERSION + ".jar",
                         top + "/lib/banyan-overlay-" + VERSION + ".jar")
                 .doesNotContainKey(top + "/pom.xml");
-        assertThat(archive.items().keySet()).noneMatch(name -> name.contains("junit"));
+        assertThat(archive.items().keySet()).noneMatch(name -> name.contains("junit") || name.endsWith("-tests.jar"));
     }
 
     @Test

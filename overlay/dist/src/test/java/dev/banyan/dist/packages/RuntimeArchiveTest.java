@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @EnabledIf(value = "isMade", disabledReason = "this JDK or system makes none")
 class RuntimeArchiveTest {
-    private static final Path ARCHIVE = PackageContent.DIRECTORY.resolve(
+    static final Path ARCHIVE = PackageContent.DIRECTORY.resolve(
             "banyan-" + BuildVersion.get() + "-linux-" + System.getProperty("os.arch") + ".tar.gz");
 
     /** An authority and two nodes, as the manual makes them. */

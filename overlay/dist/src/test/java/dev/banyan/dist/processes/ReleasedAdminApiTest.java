@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.Recording;
+import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.server.Main;
+import dev.banyan.server.cli.RecordedConsole;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -14,30 +17,98 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes answer with the paths, statuses, JSON fields and metrics that a release had. */
+/** Real nodes and commands still provide the paths, statuses, JSON fields and metrics of every release. */
 class ReleasedAdminApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
-    Path directory;
+    static Path directory;
+
+    private static ProcessFleet fleet;
+    private static NodeProcess node;
 
     private final Set<String> facts = new TreeSet<>();
+
+    @BeforeAll
+    static void startNodes() throws IOException {
+        fleet = new ProcessFleet(directory, 2, "labels.role = web").startAll();
+        node = fleet.node("n1");
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        fleet.close();
+    }
 
     @Test
     void everyReleasedPathFieldAndMetricRemains() throws Exception {
         Recording recording = Recording.of("admin-api");
-        try (ProcessFleet fleet = new ProcessFleet(directory, 2, "labels.role = web").startAll()) {
-            NodeProcess node = fleet.node("n1");
-            String transfer = command(fleet, node);
-            // Round trips and rates appear when they have been measured.
-            await().untilAsserted(() -> {
-                read(node, transfer);
-                recording.propose(facts);
-                assertThat(facts).containsAll(recording.lines());
-            });
+        String transfer = command(fleet, node);
+        // Round trips and rates appear when they have been measured.
+        await().untilAsserted(() -> {
+            read(node, transfer);
+            recording.propose(facts);
+            assertThat(facts).containsAll(recording.lines());
+        });
+    }
+
+    /** Commands that are absent here print a response of the admin API unchanged. */
+    @Test
+    void everyReleasedFieldOfCommandOutputRemains() throws Exception {
+        Path site = Files.createDirectory(directory.resolve("site"));
+        Files.writeString(site.resolve("index"), "1");
+        run("send DIRECTORY", "send", site.toString());
+        Files.writeString(site.resolve("index"), "22");
+        run("send --dry-run", "send", site.toString(), "--dry-run");
+        run("send DIRECTORY", "send", site.toString());
+        run("releases", "releases", "site");
+        run("rollback", "rollback", "site", "--to", "n2");
+        run("send FILE", "send", site.resolve("index").toString());
+        try (WebServer origin = new WebServer().file("/a", new byte[100], "1").file("/b", new byte[200], "2")) {
+            run(
+                    "get",
+                    "get",
+                    origin.uri("/a").toString(),
+                    "-o",
+                    directory.resolve("a").toString());
+            run("preload", "preload", origin.uri("/b").toString());
+        }
+        run("store list", "store", "list");
+        run(
+                "publish",
+                "publish",
+                "news",
+                "--ack",
+                "all",
+                "--file",
+                site.resolve("index").toString());
+        node.post("/v1/state/load", "{\"value\": \"1\"}");
+        run("state list", "state", "list");
+        run("state get", "state", "get", "load");
+        run("state get MEMBER", "state", "get", "load", "n1");
+        run("journal", "journal");
+        run("doctor", "doctor");
+
+        Recording recording = Recording.of("command-output");
+        recording.propose(facts);
+        assertThat(facts).containsAll(recording.lines());
+    }
+
+    private void run(String label, String... words) throws IOException {
+        RecordedConsole console = RecordedConsole.piped();
+        String[] arguments = Stream.concat(Stream.of(words), Stream.of("--json", "--node", node.config.toString()))
+                .toArray(String[]::new);
+        int code = Main.run(console.console(), arguments);
+        assertThat(console.out())
+                .as("%s exits with %d: %s", label, code, console.err())
+                .isNotEmpty();
+        for (String line : console.out().lines().toList()) {
+            describe(label + " ", JSON.readTree(line));
         }
     }
 
