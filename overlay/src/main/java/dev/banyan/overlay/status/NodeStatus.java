@@ -6,29 +6,20 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node stands.
+ * The status of a node in one group.
  *
- * @param name its name
- * @param cluster the cluster's name
- * @param group the group it is in
- * @param pid process number
- * @param incarnation which life of a node of this name it is; grows with every start
- * @param controlAddress where others reach its control channel, as it is named as a seed
- * @param dataAddress where others dial links
- * @param uptimeSeconds since it started
- * @param pauses when the process stood still
- * @param membership its place in the cluster
- * @param place its place in the tree
- * @param traffic what went over its links
- * @param topics what the topics of the group take here
- * @param slow who was too slow for a topic, in the order in which they first were
- * @param transfersRunning transfers of which this node does not have the file, or as their source does not know all results
- * @param transfersKept transfers that are over here, whose file is kept for whoever comes late
- * @param transferEnds how transfers ended since the node started; null from a node of an earlier version
- * @param fetched what clients of the node got from outside the group; null from a node of an earlier version
- * @param progress how far the transfers under way are; null from a node of an earlier version
- * @param resources what the node has of its machine; null from a node of an earlier version
- * @param certificate by what the node proves who it is; null if nothing is encrypted
+ * @param pid process ID
+ * @param incarnation distinguishes the starts of a node; increases with each
+ * @param controlAddress the advertised control address, as other nodes name it in their seeds
+ * @param dataAddress the advertised address for links
+ * @param slow slow neighbours and subscribers, in the order of their first occurrence
+ * @param transfersRunning transfers that are incomplete on this node or, if it is the source, on a recipient
+ * @param transfersKept completed transfers that are still served to members that join late
+ * @param transferEnds null from an older node
+ * @param fetched null from an older node
+ * @param progress null from an older node
+ * @param resources null from an older node
+ * @param certificate null without TLS
  */
 public record NodeStatus(
         String name,
@@ -57,14 +48,15 @@ public record NodeStatus(
     }
 
     /**
-     * How far the transfers under way are.
+     * Totals over the running transfers.
      *
-     * @param missingBytes that the node yet lacks of the files that others send
-     * @param waitingReceivers receivers that do not have yet what the node sends, over all these transfers
-     * @param idleSeconds longest time for which a transfer has brought nothing new, to this node or, where it is the source, to any receiver
-     * @param receivedBytes of files that came over links since the node joined the group, duplicates included
-     * @param duplicateBytes of these, what the node had already
-     * @param rejectedChunks chunks that came damaged and were fetched again
+     * @param missingBytes bytes that remain to be received
+     * @param waitingReceivers unfinished recipients of the transfers of which this node is the source
+     * @param idleSeconds longest time since a transfer made progress on this node or, if it is the source, on any
+     *     recipient
+     * @param receivedBytes file bytes received since the node joined the group, including duplicates
+     * @param duplicateBytes file bytes received more than once
+     * @param rejectedChunks chunks that failed verification and were requested again
      */
     public record Progress(
             long missingBytes,
@@ -75,17 +67,17 @@ public record NodeStatus(
             long rejectedChunks) {}
 
     /**
-     * What the node has of its machine.
+     * Resource usage.
      *
-     * @param disks of the directories that the node writes to, as far as their file systems tell
-     * @param diskTasks reads, writes and checks of files that wait or run
-     * @param bufferBytes memory outside the heap that buffers of links and files take; -1 if nobody knows
-     * @param bufferLimitBytes most of that; beyond it links fail
-     * @param loopStalls how often an event loop was too busy for what was due, for 0.1 s or more
-     * @param loopStallSeconds all of that together
-     * @param certificateEnds when certificates end, in seconds since 1970: that of the node ({@code node}) and that of the authority that
-     *     issued it ({@code authority}); empty without certificates
-     * @param certificateStarts when the same certificates became valid; null from a node that does not report it
+     * @param disks the directories that the node writes to, if their file systems report a size
+     * @param diskTasks disk operations that are queued or running
+     * @param bufferBytes direct memory used by buffers; -1 if unknown
+     * @param bufferLimitBytes maximum direct memory; links fail when it is exhausted
+     * @param loopStalls times that an event loop was late by 0.1 s or more
+     * @param loopStallSeconds total duration of those stalls
+     * @param certificateEnds expiry of the node's certificate ({@code node}) and its CA's ({@code authority}), in
+     *     seconds since the Unix epoch; empty without TLS
+     * @param certificateStarts start of validity of the same certificates; null from an older node
      */
     public record Resources(
             List<Disk> disks,
@@ -104,19 +96,18 @@ public record NodeStatus(
     /**
      * The file system of a directory.
      *
-     * @param use what the node keeps there: {@code received}, {@code state}, {@code fetched} or {@code spool}
-     * @param freeBytes that the node's user may still write
+     * @param use {@code received}, {@code state}, {@code fetched} or {@code spool}
+     * @param freeBytes space available to the node's user
      */
     public record Disk(String use, String directory, long freeBytes, long sizeBytes) {}
 
     /**
-     * The certificates in use.
+     * The certificate that expires first: the node's own or one in its chain.
      *
-     * @param subject whose certificate expires first: that of the node, or one behind it
-     * @param validUntil when, such as 2027-01-01T12:00:00Z
-     * @param daysLeft whole days until then; below 0 once it has expired
-     * @param renew whether it is time to renew it
-     * @param problem why the files as they are now are not in use; null if they are
+     * @param validUntil ISO 8601 in UTC
+     * @param daysLeft whole days until then; negative after expiry
+     * @param renew whether renewal is due
+     * @param problem why the files on disk are not in use; null if they are
      */
     public record Certificate(
             String subject,
@@ -126,48 +117,45 @@ public record NodeStatus(
             @Nullable String problem) {}
 
     /**
-     * Bytes that clients of the node got of content from outside the group, since the start.
+     * Downloaded bytes served to the node's clients since it started.
      *
-     * @param fromStore of what the node had
-     * @param fromGroup of what other members had or fetched
-     * @param fromOrigin of what the node fetched for the group
+     * @param fromStore from the local cache
+     * @param fromGroup from other members
+     * @param fromOrigin downloaded from the origin by this node
      */
     public record Fetched(long fromStore, long fromGroup, long fromOrigin) {}
 
     /**
-     * How often transfers ended in each way: COMPLETE, PARTIAL, NOBODY, CANCELLED or FAILED, as {@link dev.banyan.server.admin.json.TransferReport} says. Ways that
-     * never came are there with 0.
+     * Finished transfers by outcome: COMPLETE, PARTIAL, NOBODY, CANCELLED and FAILED. Every outcome is present, even
+     * with a count of 0.
      *
-     * @param sent of files that this node sent
-     * @param received of files that others sent
+     * @param sent transfers of which this node was the source
+     * @param received transfers from other nodes
      */
     public record TransferEnds(SortedMap<String, Long> sent, SortedMap<String, Long> received) {}
 
     /**
-     * A receiver that was too slow.
+     * A neighbour or subscriber that was too slow for a topic.
      *
-     * @param topic what it lagged behind with
-     * @param receiver a neighbour in the tree, or this node, whose own subscriber it is then
-     * @param policy what became of it: DEMOTE or DISCONNECT
-     * @param count how often since the node joined the group
+     * @param receiver a tree neighbour, or this node for a local subscriber
+     * @param policy DEMOTE, BLOCK or DISCONNECT
+     * @param count occurrences since the node joined the group
      */
     public record Slow(String topic, String receiver, String policy, long count) {}
 
     /**
-     * When the process stood still, for garbage collection, say, or because it was stopped.
+     * Process pauses since the node started, for example for garbage collection.
      *
-     * @param count how often since the start
-     * @param seconds all of them together
+     * @param seconds their total duration
      */
     public record Pauses(int count, double seconds) {}
 
     /**
-     * Its place in the cluster.
+     * The node's cluster membership.
      *
-     * @param state JOINING, MEMBER, REBUILDING (the cluster downed it; it is coming back) or LEAVING
-     * @param detail what it waits for, in words; empty if it is a member
-     * @param seeds where it was told to join
-     * @param members the members it knows, itself included; by name
+     * @param state JOINING, MEMBER, REBUILDING (downed and rejoining) or LEAVING
+     * @param detail what the node is waiting for, or a hint at a misconfiguration; may be empty
+     * @param members the known members including this node, sorted by name
      */
     public record Membership(String state, String detail, List<String> seeds, List<Member> members) {
         public Membership {
@@ -179,9 +167,8 @@ public record NodeStatus(
     /**
      * A member of the cluster.
      *
-     * @param status as Pekko Cluster calls it: Joining, WeaklyUp, Up, Leaving, Exiting, Down
-     * @param reachable whether it answers
-     * @param version of Banyan that it runs; null from a node of an earlier version
+     * @param status its Pekko Cluster status: Joining, WeaklyUp, Up, Leaving, Exiting or Down
+     * @param version its version of Banyan; null from an older node
      */
     public record Member(
             String name,
@@ -191,18 +178,18 @@ public record NodeStatus(
             @Nullable String version) {}
 
     /**
-     * A place in the tree.
+     * The node's position in the tree.
      *
-     * @param root the root it follows; null before it follows any
-     * @param parent null at the root
-     * @param attached whether it has heard the root's beacon lately
-     * @param parentRttMillis round trip to the parent as measured; 0 at the root
-     * @param delayToRootMillis one-way delay from the root along the tree, estimated
-     * @param coordinateErrorP50 relative error of the round trips that coordinates predicted of late, the median; null before the
-     *     first was compared with a measured one
-     * @param fanOut most children it takes
-     * @param children by name
-     * @param subtreeMembers members below it; at the root: all others
+     * @param root null if it follows no root yet
+     * @param parent null on the root
+     * @param attached whether it has received a recent root heartbeat
+     * @param parentRttMillis measured round-trip time to the parent; 0 on the root
+     * @param delayToRootMillis estimated one-way delay from the root along the tree
+     * @param coordinateErrorP50 median relative error of recently predicted round-trip times; null before the first
+     *     measurement
+     * @param fanOut maximum number of children
+     * @param children sorted by name
+     * @param subtreeMembers number of descendants
      */
     public record Place(
             @Nullable String root,
@@ -220,15 +207,15 @@ public record NodeStatus(
     }
 
     /**
-     * What went over all links since the start, headers included.
+     * Traffic on all links since the node started, including headers.
      *
-     * @param upLimitBitsPerSecond bound for what bulk links send together; 0 for none
-     * @param downLimitBitsPerSecond bound for what bulk links take together; 0 for none
-     * @param sourceLimitBitsPerSecond bound for what the node sends as a source; 0 for none
-     * @param linkEnds how often links and connections ended or were refused, by reason
-     * @param messagesIgnored messages of other nodes that this version does not know; later ones do
-     * @param protocolErrors links that the node ended because the other end broke the protocol
-     * @param distrusted connections that ended because one end did not trust the other's certificate, or had none
+     * @param upLimitBitsPerSecond send limit for all bulk links; 0 for none
+     * @param downLimitBitsPerSecond receive limit for all bulk links; 0 for none
+     * @param sourceLimitBitsPerSecond send limit as a source; 0 for none
+     * @param linkEnds closed and rejected links by reason
+     * @param messagesIgnored messages whose type belongs to a later version
+     * @param protocolErrors links closed because the peer violated the protocol
+     * @param distrusted connections that failed because a certificate was rejected or only one side uses TLS
      */
     public record Traffic(
             long treeBytesSent,

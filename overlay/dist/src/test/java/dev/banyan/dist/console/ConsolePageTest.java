@@ -124,7 +124,7 @@ class ConsolePageTest {
                 .forEach(WebElement::click);
         await().until(() -> text(".reason").startsWith("because "));
         JsonNode change = ask("GET", "/v1/members/b/why").get("change");
-        assertThat(text(".lead")).startsWith("is below a since ");
+        assertThat(text(".lead")).startsWith("has been a child of a since ");
         assertThat(text(".reason")).endsWith(change.get("detail").textValue());
 
         browser.navigate().refresh();

@@ -84,7 +84,7 @@ class ConsoleUnderFaultsTest {
                 show(browser, "after", page -> {
                     assertTree(page, NODES - 2);
                     assertTransfer(page, transfer, NODES - 3);
-                    assertThat(page.path("state").asText()).startsWith("some do not have it");
+                    assertThat(page.path("state").asText()).startsWith("partial");
                     assertThat(page.path("reports").path(transfer + "/members").path("members"))
                             .isEqualTo(source.get(transfer + "/members").path("members"));
                 });
@@ -137,10 +137,10 @@ class ConsoleUnderFaultsTest {
             assertThat(shown.path("state").asText())
                     .startsWith(
                             switch (member.path("state").asText()) {
-                                case "WAITING" -> "not begun";
+                                case "WAITING" -> "waiting";
                                 case "RECEIVING" -> Format.share(bytes, fileBytes);
-                                case "VERIFIED" -> "has it";
-                                default -> "gone";
+                                case "VERIFIED" -> "verified";
+                                default -> "unreachable";
                             });
         }
     }

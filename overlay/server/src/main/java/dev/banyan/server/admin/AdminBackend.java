@@ -38,154 +38,159 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The node behind the admin interface. Called from any thread; no method blocks. */
+/**
+ * The node behind the admin API. Thread-safe. The routes call it on Pekko's dispatcher, so methods must not wait for
+ * the network or for long disk operations. The exception is {@link #send(Path, Optional, SendOptions)}.
+ */
 public interface AdminBackend {
-    /** How the node stands. */
+    /** Returns the node's status. */
     CompletionStage<NodeStatus> status();
 
-    /** The whole tree of the node's group, asked from all its members. */
+    /** Queries all members and returns the group's tree. */
     CompletionStage<TreeReport> tree();
 
-    /** Why a member of the node's group has its place in the tree, as it says itself; empty if nobody of that name is known. */
+    /** Asks a member why it chose its parent; empty if the member is unknown. */
     Optional<CompletionStage<WhyReport>> why(String member);
 
-    /** What the node may send and take of files now. */
+    /** Returns the node's bandwidth limits. */
     NodeLimits limits();
 
-    /**
-     * Changes some of the node's limits; returns what they are now.
-     *
-     * @param change of those that hold when it is called
-     */
+    /** Changes the node's bandwidth limits atomically, and returns the new ones. */
     NodeLimits limits(UnaryOperator<NodeLimits> change);
 
-    /** Transfers that the node takes part in, oldest first. */
+    /** Returns the running and recently finished transfers, oldest first. */
     List<TransferReport> transfers();
 
-    /** What each member makes of a transfer, as far as this node knows; empty if it is not among {@link #transfers}. */
+    /**
+     * Returns each recipient's progress as far as this node knows it; empty if the transfer is not in {@link
+     * #transfers}.
+     */
     Optional<TransferMembers> members(String id);
 
-    /** A transfer that this node began; empty if there is none of that id. */
+    /** Returns the progress of a transfer that was started through this API; empty if the ID is unknown. */
     Optional<SendReport> sent(String id);
 
     /**
-     * Sends a file to all other members of the group.
+     * Starts sending a file or directory. Blocks while it scans a directory, so call it on a dispatcher for blocking
+     * work in that case.
      *
-     * @param file absolute
-     * @param name under which the recipients store it; empty for its own
-     * @throws dev.banyan.overlay.OverlayException if it cannot be sent; the message says why
+     * @param file an absolute path
+     * @param name the name under which recipients store it; empty to use the file name
+     * @throws dev.banyan.overlay.OverlayException if the transfer cannot start
      */
     SendReport send(Path file, Optional<String> name, SendOptions options);
 
     /**
-     * Sends the content that comes in as a file to all other members of the group, once all of it is there; see {@link
-     * dev.banyan.overlay.Group#send(String, Source, SendOptions)}. The report of its beginning is the only element that goes out.
+     * Sends the incoming bytes as a file; see {@link dev.banyan.overlay.Group#send(String, Source, SendOptions)}. The
+     * flow emits one report, after the input has ended.
      */
     Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options);
 
     /**
-     * Fetches what a server has, once for the whole group; see {@link dev.banyan.overlay.Group#fetch}.
+     * Downloads a URL through the group's cache; see {@link dev.banyan.overlay.Group#fetch}.
      *
-     * @throws dev.banyan.overlay.OverlayException if this node cannot
+     * @throws dev.banyan.overlay.OverlayException if the download cannot start
      */
     CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
 
     /**
-     * Brings what a server has to other members before anybody asks for it there; see {@link dev.banyan.overlay.Group#preload}.
+     * Preloads a URL into other members' caches; see {@link dev.banyan.overlay.Group#preload}.
      *
-     * @param members how many get it, whichever; 0 for those that the options name
-     * @return the report of its beginning
-     * @throws dev.banyan.overlay.OverlayException if this node cannot
+     * @param members the number of recipients to choose at random; 0 for all that {@code to} selects
+     * @return the initial progress of the transfer
+     * @throws dev.banyan.overlay.OverlayException if the download cannot start
      */
     CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members);
 
-    /** The versions of received directories at all members; see {@link dev.banyan.overlay.Group#releases}. */
+    /**
+     * Queries all members for their versions of received directories; see {@link dev.banyan.overlay.Group#releases}.
+     */
     CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory);
 
     /**
-     * Has members go back to a version of a directory; see {@link dev.banyan.overlay.Group#rollback}.
+     * Rolls a directory back; see {@link dev.banyan.overlay.Group#rollback}.
      *
-     * @return the report of its beginning
+     * @return the initial progress of the rollback
      */
     CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options);
 
     /**
-     * Bounds what each node sends of a transfer that this node began; empty if there is none of that id.
+     * Limits each node's send rate for a transfer that this node started; empty if the ID is unknown.
      *
      * @param bitsPerSecond 0 for no limit
-     * @throws dev.banyan.overlay.OverlayException if it has ended
+     * @throws dev.banyan.overlay.OverlayException if the transfer has ended
      */
     Optional<SendReport> limit(String id, long bitsPerSecond);
 
     /**
-     * Ends a transfer that this node began, for the whole group; empty if there is none of that id.
+     * Cancels a transfer that this node started, on all members; empty if the ID is unknown.
      *
-     * @throws dev.banyan.overlay.OverlayException if it has ended
+     * @throws dev.banyan.overlay.OverlayException if the transfer has ended
      */
     Optional<SendReport> cancel(String id);
 
-    /** The newest lines of the node's journal, oldest first; at most so many. */
+    /** Returns the last {@code limit} entries of the event log, oldest first. */
     List<JournalEntry> journal(int limit);
 
     /**
-     * Subscribes to a topic of the group with each materialization.
+     * Returns a source that subscribes to the topic on each materialization.
      *
-     * @throws dev.banyan.overlay.OverlayException if that is no name of a topic
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
     Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options);
 
     /**
-     * Publishes on a topic of the group, with a publisher of its own for each materialization. The receipts come in
-     * order; see {@link dev.banyan.overlay.Publisher#flow}.
+     * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
+     * dev.banyan.overlay.Publisher#flow}.
      *
-     * @throws dev.banyan.overlay.OverlayException if that is no name of a topic
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
     Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options);
 
-    /** The topics that the node knows, by name. */
+    /** Returns the known topics, sorted by name. */
     CompletionStage<List<TopicReport>> topics();
 
-    /** Most bytes of a message that is published here. */
+    /** Returns the maximum size of a published message. */
     int messageBytesMax();
 
-    /** The members of the node's group, by their names. */
+    /** Returns the group's members, sorted by name. */
     List<MemberInfo> groupMembers();
 
-    /** The live members whose labels the node has received. */
+    /** Returns the live members whose labels the node has received. */
     Set<String> membersWithKnownLabels();
 
-    /** Round trips to the others; see {@link dev.banyan.overlay.Group#roundTrips}. */
+    /** Returns the round-trip times to other members; see {@link dev.banyan.overlay.Group#roundTrips}. */
     CompletionStage<SortedMap<String, RoundTrip>> roundTrips();
 
-    /** Names of the tables in which some member has a value. */
+    /** Returns the names of the state tables that are not empty. */
     List<String> tables();
 
     /**
-     * A table of the group.
+     * Returns a state table.
      *
-     * @throws dev.banyan.overlay.OverlayException if that is no name of a table
+     * @throws dev.banyan.overlay.OverlayException if the table name is invalid
      */
     StateTable<byte[]> state(String table);
 
     /**
-     * Questions of one kind to the members of the group.
+     * Returns the queries of a topic.
      *
-     * @throws dev.banyan.overlay.OverlayException if they cannot have this name
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
     Questions<byte[], byte[]> questions(String topic);
 
     /** Completes when the node has left its group. */
     CompletionStage<?> left();
 
-    /** Whether the node does its work. */
+    /** Returns the result of the health check. */
     CompletionStage<Health> health();
 
     /**
-     * Reads the node's configuration again and takes over what it can while it runs. Fails with an {@link
-     * dev.banyan.overlay.OverlayException} if the configuration has a mistake; then nothing has changed.
+     * Reloads the configuration and applies the settings that need no restart. If the configuration is invalid, nothing
+     * changes and the stage fails with an {@link dev.banyan.overlay.OverlayException}.
      */
     CompletionStage<ReloadReport> reload();
 
-    /** Begins to leave gracefully, after which the process ends; returns at once. A second call does nothing. */
+    /** Starts a graceful shutdown and returns immediately. Idempotent. */
     void leave();
 }

@@ -17,8 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * How tools on the same machine find a node's admin interface and are let in: files of one line in the node's state directory,
- * each replaced as a whole and readable only for the node's user.
+ * The files in the state directory through which local tools find the admin API and authenticate. Each has one line, is
+ * replaced atomically and is readable only by the node's user.
  */
 public final class AdminFiles {
     /** Name of the file with the token. */
@@ -36,7 +36,7 @@ public final class AdminFiles {
     }
 
     /**
-     * A new token, which takes the place of the one of an earlier life in {@value #TOKEN}.
+     * Generates a token and writes it to {@value #TOKEN}, replacing the previous one.
      *
      * @throws OverlayException if the file cannot be written
      */
@@ -47,9 +47,8 @@ public final class AdminFiles {
     }
 
     /**
-     * Tells where the interface listens in {@value #ADDRESS}.
+     * Writes the bound address to {@value #ADDRESS}.
      *
-     * @param bound the address as bound
      * @throws OverlayException if the file cannot be written
      */
     public void address(InetSocketAddress bound) {
@@ -69,7 +68,7 @@ public final class AdminFiles {
         } catch (IOException e) {
             throw new OverlayException(
                     "cannot write " + target + ": " + e
-                            + "; banyan.state-directory must be a directory that the node's user can write",
+                            + "; banyan.state-directory must be writable by the node's user",
                     e);
         }
     }
@@ -83,10 +82,10 @@ public final class AdminFiles {
         }
         OutputStream out = Channels.newOutputStream(Files.newByteChannel(file, createNew));
         File created = file.toFile();
-        boolean closed = created.setReadable(false, false) & created.setReadable(true, true);
-        if (!closed) {
+        boolean restricted = created.setReadable(false, false) && created.setReadable(true, true);
+        if (!restricted) {
             out.close();
-            throw new IOException("its readers cannot be restricted on this file system");
+            throw new IOException("this file system cannot restrict read access");
         }
         return out;
     }

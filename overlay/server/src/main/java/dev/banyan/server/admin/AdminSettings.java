@@ -8,11 +8,11 @@ import java.util.Optional;
  * Settings of {@code banyan.admin}.
  *
  * @param host address to listen on
- * @param port port to listen on; 0 for any free one
- * @param requestLimitBytes longest body of a request
- * @param requestTimeout longest time to read a request, and then to answer it
- * @param streamLimit most subscriptions and publishers at a time
- * @param readToken of the operator's, which opens what only reads; empty for none
+ * @param port port to listen on; 0 for any free port
+ * @param requestLimitBytes maximum size of a request body
+ * @param requestTimeout timeout for reading a request, and again for responding to it
+ * @param streamLimit maximum number of concurrent long-lived requests
+ * @param readToken the read-only token, if one is configured
  */
 public record AdminSettings(
         String host,
@@ -27,7 +27,7 @@ public record AdminSettings(
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
-    /** Without a token that only reads. */
+    /** Creates settings without a read-only token. */
     public AdminSettings(String host, int port, int requestLimitBytes, Duration requestTimeout, int streamLimit) {
         this(host, port, requestLimitBytes, requestTimeout, streamLimit, Optional.empty());
     }
@@ -43,7 +43,7 @@ public record AdminSettings(
                 ReadTokenFile.read(section, "read-token-file"));
     }
 
-    /** The same on another port: a node that replaces its ActorSystem keeps the one it had. */
+    /** Returns a copy with another port. A node keeps its bound port when it replaces its ActorSystem. */
     public AdminSettings withPort(int other) {
         return new AdminSettings(host, other, requestLimitBytes, requestTimeout, streamLimit, readToken);
     }

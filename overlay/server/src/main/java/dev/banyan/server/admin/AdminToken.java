@@ -5,10 +5,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/**
- * What an operator's tool shows to be let in: 256 random bits in hexadecimal digits, made anew for each life of a node, or what the operator has
- * chosen for tools that only read.
- */
+/** A bearer token of the admin API: 256 random bits generated at each start, or the operator's read-only token. */
 public final class AdminToken {
     private static final int RANDOM_BYTES = 32;
 
@@ -18,19 +15,19 @@ public final class AdminToken {
         this.digits = digits;
     }
 
-    /** One that nobody knows yet. {@link AdminFiles#newToken} also tells it to the node's user. */
+    /** Generates a token. {@link AdminFiles#newToken} also writes it to the state directory. */
     public static AdminToken random() {
         byte[] bits = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(bits);
         return new AdminToken(HexFormat.of().formatHex(bits));
     }
 
-    /** One that the operator has chosen. */
+    /** Wraps a token that the operator configured. */
     public static AdminToken of(String chosen) {
         return new AdminToken(chosen);
     }
 
-    /** Whether this is the token; takes the same time wherever the first difference is. */
+    /** Compares in constant time. */
     public boolean matches(String presented) {
         return MessageDigest.isEqual(
                 digits.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
@@ -41,7 +38,7 @@ public final class AdminToken {
         return digits;
     }
 
-    /** Does not tell the token, so that no log does. */
+    /** Omits the secret, to keep it out of logs. */
     @Override
     public String toString() {
         return "an admin token";

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A token that the operator keeps in a file, for tools that only read: unlike the node's own, it stays the same when the node starts again, and
- * another user, such as that of Prometheus, can read it.
+ * Reads the read-only token. Unlike the admin token it survives restarts, and its file can be readable by another user,
+ * such as Prometheus's.
  */
 final class ReadTokenFile {
     private static final int LENGTH_MIN = 16;
@@ -37,7 +37,7 @@ final class ReadTokenFile {
             if (Files.size(file) > LENGTH_MAX) {
                 throw section.bad(
                         key,
-                        "must name a file with a token and nothing else; " + file + " has " + Files.size(file)
+                        "must name a file that contains only a token; " + file + " has " + Files.size(file)
                                 + " bytes, more than " + LENGTH_MAX);
             }
             token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
@@ -48,19 +48,19 @@ final class ReadTokenFile {
             throw section.unavailable(
                     key,
                     "must name a file with a token of at least " + LENGTH_MIN
-                            + " letters, digits or any of -._~+/ in one line; " + file
-                            + (token.isEmpty() ? " is empty" : " holds something else or less")
-                            + ". 'openssl rand -hex 32' makes a token");
+                            + " letters, digits or -._~+/ on one line; " + file
+                            + (token.isEmpty() ? " is empty" : " contains a shorter or invalid token")
+                            + "; generate one with 'openssl rand -hex 32'");
         }
         return AdminToken.of(token);
     }
 
     private static String why(Path file, IOException e) {
         if (e instanceof NoSuchFileException) {
-            return file.toAbsolutePath() + " does not exist; write one, for example with 'openssl rand -hex 32'";
+            return file.toAbsolutePath() + " does not exist; create it, for example with 'openssl rand -hex 32'";
         }
         if (e instanceof AccessDeniedException) {
-            return "the user that runs the node may not read " + file.toAbsolutePath() + "; permit it";
+            return file.toAbsolutePath() + " is not readable by the node's user; change its permissions";
         }
         return file.toAbsolutePath() + " cannot be read: " + e;
     }

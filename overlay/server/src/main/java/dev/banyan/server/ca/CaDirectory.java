@@ -16,23 +16,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An authority of a cluster as files: {@code ca.pem} and {@code ca.key} in a directory of its user alone. An authority that was made otherwise
- * can be there as well, with a key without a password. No file is replaced unless the caller says so. Blocking.
- *
- * @param path of the directory
+ * A CA stored as {@code ca.pem} and {@code ca.key} in a private directory. A CA created with other tools also works if
+ * its key is not encrypted. Files are replaced only on request. All methods block.
  */
 public record CaDirectory(Path path) {
     private static final String CERTIFICATE = "ca.pem";
     private static final String KEY = "ca.key";
 
     /**
-     * What is to be made for a node.
+     * A request for a node certificate.
      *
-     * @param node its name
-     * @param lifetime of the certificate, which ends with that of the authority at the latest
-     * @param into the directory to write to, created if it is missing
-     * @param alsoTrusted files with certificates of other authorities that the node is to trust
-     * @param replace whether files that are there may be replaced
+     * @param lifetime capped at the CA's expiry
+     * @param into the output directory; created if it is missing
+     * @param alsoTrusted files with further CA certificates that the node should trust
+     * @param replace whether existing files may be overwritten
      */
     public record Request(String node, Duration lifetime, Path into, List<Path> alsoTrusted, boolean replace) {
         public Request {
@@ -41,24 +38,23 @@ public record CaDirectory(Path path) {
     }
 
     /**
-     * What a node needs, in a directory of its own.
+     * The files that were written for a node.
      *
-     * @param files as {@code banyan.security} names them
-     * @param validUntil when the certificate expires
+     * @param files the values for {@code banyan.security}
      */
     public record Issued(SecuritySettings.Files files, Instant validUntil) {}
 
     /**
-     * Makes the authority.
+     * Creates the CA.
      *
      * @return when its certificate expires
-     * @throws IOException if it is there already, or cannot be written; the message is for people
+     * @throws IOException if a CA already exists or cannot be written; the message is meant for the user
      */
     public Instant create(String cluster, Duration lifetime, Instant now) throws IOException {
-        // Never in place of another one: whatever that one has signed could not be renewed any more.
+        // Never overwrite a CA: the certificates that it signed could no longer be renewed.
         SecretFiles.refuseExisting(
                 List.of(path.resolve(KEY), path.resolve(CERTIFICATE)),
-                "use it, or make another one in another directory");
+                "use that CA, or create a new one in another directory");
         CertificateAuthority made = CertificateAuthority.create(cluster, lifetime, now);
         SecretFiles.write(
                 path,
@@ -69,9 +65,9 @@ public record CaDirectory(Path path) {
     }
 
     /**
-     * Makes a key and a certificate for a node.
+     * Issues a key and a certificate for a node.
      *
-     * @throws IOException if files are there already, or the authority cannot be read; the message is for people
+     * @throws IOException if the files already exist or the CA cannot be read; the message is meant for the user
      */
     public Issued issue(Request request, Instant now) throws IOException {
         Path into = request.into();
@@ -83,8 +79,8 @@ public record CaDirectory(Path path) {
         }
         CertificateAuthority authority = read();
         if (!authority.certificate().getNotAfter().toInstant().isAfter(now)) {
-            throw new IOException("the authority of " + path + " has expired on "
-                    + authority.certificate().getNotAfter().toInstant() + "; make another one in another directory");
+            throw new IOException("the CA in " + path + " expired at "
+                    + authority.certificate().getNotAfter().toInstant() + "; create a new one in another directory");
         }
         Set<X509Certificate> trusted = new LinkedHashSet<>(List.of(authority.certificate()));
         for (Path other : request.alsoTrusted()) {
@@ -104,17 +100,17 @@ public record CaDirectory(Path path) {
         Path certificate = path.resolve(CERTIFICATE);
         Path keyFile = path.resolve(KEY);
         if (!Files.exists(certificate) && !Files.exists(keyFile)) {
-            throw new IOException("there is no authority in " + path.toAbsolutePath()
-                    + "; 'banyan ca init' makes one, --directory names another place");
+            throw new IOException("there is no CA in " + path.toAbsolutePath()
+                    + "; create one with 'banyan ca init', or name its directory with --directory");
         }
         PrivateKey key;
         try {
             key = PemFile.read(keyFile).key();
         } catch (IOException e) {
-            throw new IOException("cannot use " + keyFile + ", the authority's key: " + SecretFiles.reason(e), e);
+            throw new IOException("cannot use " + keyFile + ", the CA's key: " + SecretFiles.reason(e), e);
         }
         List<X509Certificate> chain = CertificateChain.of(key, certificates(certificate))
-                .orElseThrow(() -> new IOException(keyFile + " is not the key of the certificate in " + certificate));
+                .orElseThrow(() -> new IOException(keyFile + " does not match the certificate in " + certificate));
         return new CertificateAuthority(key, chain.get(0));
     }
 
@@ -122,7 +118,7 @@ public record CaDirectory(Path path) {
         try {
             List<X509Certificate> found = PemFile.read(file).certificates();
             if (found.isEmpty()) {
-                throw new IOException("it has no certificate");
+                throw new IOException("it contains no certificate");
             }
             return found;
         } catch (IOException e) {

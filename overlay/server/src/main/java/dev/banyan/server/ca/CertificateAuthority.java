@@ -34,14 +34,13 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Signs the certificates of a cluster's nodes. Its keys are on the curve P-256, which both implementations of TLS support. Needs
- * BouncyCastle's bcpkix, which an application that only embeds nodes may leave out.
+ * A CA that signs node certificates. Generated keys use the curve P-256, which both TLS providers support.
  *
- * @param key its private key
- * @param certificate its own
+ * @param key the CA's private key
+ * @param certificate the CA's certificate
  */
 record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
-    /** A certificate is valid a little before it is made, for machines whose clocks are behind. */
+    /** Certificates are backdated, for machines whose clocks are behind. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
     private static final String CURVE = "secp256r1";
@@ -53,37 +52,34 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
     private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
     private static final Pattern DNS_NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
 
-    /**
-     * What an authority has issued to a node.
-     *
-     * @param key the private key that was made for it
-     */
+    /** A node's certificate and its private key. */
     record Issued(PrivateKey key, X509Certificate certificate) {}
 
     /**
-     * A new authority, which signs certificates of nodes and no further authorities.
+     * Creates a CA that can sign node certificates but no intermediate CAs.
      *
-     * @param cluster part of its name; a number sets it apart from other authorities of that cluster, since both may be trusted for a while
+     * @param cluster part of the subject; a random suffix distinguishes CAs of one cluster, since two are trusted
+     *     during a rotation
      */
     static CertificateAuthority create(String cluster, Duration lifetime, Instant now) {
         SecureRandom random = new SecureRandom();
         X500Name name = name(cluster, " authority " + new BigInteger(MARK_BITS, random).toString(16));
         KeyPair keys = keys();
         try {
-            X509v3CertificateBuilder builder = begin(name, name, keys.getPublic(), now, now.plus(lifetime), random)
+            X509v3CertificateBuilder builder = builder(name, name, keys.getPublic(), now, now.plus(lifetime), random)
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
             return new CertificateAuthority(keys.getPrivate(), signed(builder, keys.getPrivate()));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new IllegalStateException("this JVM cannot make certificates", e);
+            throw new IllegalStateException("this JVM cannot create certificates", e);
         }
     }
 
     /**
-     * A key and a certificate for a node, as server and client. It does not outlive that of the authority.
+     * Issues a key and a certificate for server and client authentication. It expires no later than the CA's.
      *
-     * @param node its name, which the certificate bears as a name of type DNS; a name that is not valid in the DNS, such as one with
-     *     an underscore, is only the common name
+     * @param node becomes a DNS subject alternative name; a name that is not valid in DNS, such as one with an
+     *     underscore, is only the common name
      */
     Issued issue(String node, Duration lifetime, Instant now) {
         Instant end = now.plus(lifetime);
@@ -92,7 +88,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
         try {
             JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
             X500Name issuer = new JcaX509CertificateHolder(certificate).getSubject();
-            X509v3CertificateBuilder builder = begin(
+            X509v3CertificateBuilder builder = builder(
                             issuer,
                             name(node, ""),
                             keys.getPublic(),
@@ -116,11 +112,11 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
             }
             return new Issued(keys.getPrivate(), signed(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new IllegalStateException("this JVM cannot make certificates", e);
+            throw new IllegalStateException("this JVM cannot create certificates", e);
         }
     }
 
-    private static X509v3CertificateBuilder begin(
+    private static X509v3CertificateBuilder builder(
             X500Name issuer, X500Name subject, PublicKey key, Instant now, Instant end, SecureRandom random)
             throws GeneralSecurityException, CertIOException {
         return new JcaX509v3CertificateBuilder(
@@ -158,7 +154,7 @@ record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
             generator.initialize(new ECGenParameterSpec(CURVE));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no keys on " + CURVE, e);
+            throw new IllegalStateException("this JVM does not support the curve " + CURVE, e);
         }
     }
 }

@@ -41,7 +41,7 @@ final class SecretFiles {
                 try {
                     text.append(pem("CERTIFICATE", certificate.getEncoded()));
                 } catch (CertificateEncodingException e) {
-                    throw new IOException("a certificate cannot be written: " + e, e);
+                    throw new IOException("cannot encode a certificate: " + e, e);
                 }
             }
             return new Content(file, text.toString(), "rw-r--r--");
@@ -60,7 +60,7 @@ final class SecretFiles {
     static void refuseExisting(List<Path> files, String next) throws IOException {
         for (Path file : files) {
             if (Files.exists(file)) {
-                throw new IOException(file + " is there already; " + next);
+                throw new IOException(file + " already exists; " + next);
             }
         }
     }
@@ -118,7 +118,7 @@ final class SecretFiles {
     /** What is wrong with a file, where the JDK says no more than its name. */
     static String reason(IOException e) {
         return e instanceof NoSuchFileException
-                ? "there is no such file"
-                : e instanceof AccessDeniedException ? "this user may not" : String.valueOf(e.getMessage());
+                ? "no such file"
+                : e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
     }
 }

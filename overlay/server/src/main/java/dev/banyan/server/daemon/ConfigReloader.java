@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes over what has changed in the configuration of a node that runs, as far as that needs no restart. Any thread. */
+/** Applies the configuration changes that need no restart to a running node. Thread-safe. */
 final class ConfigReloader {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
     private static final String UP = "link.up-limit";
@@ -43,15 +43,15 @@ final class ConfigReloader {
     private final OverlayNode node;
     private final GroupMember group;
     private final NodeProcess process;
-    /** By what the node goes, by key below {@code banyan}. */
-    private final SortedMap<String, ConfigValue> present;
+    /** The values in effect, by key below {@code banyan}. */
+    private final SortedMap<String, ConfigValue> current;
 
     /** @param settings those that the node was started with */
     ConfigReloader(OverlayNode node, GroupMember group, NodeProcess process, OverlaySettings settings) {
         this.node = node;
         this.group = group;
         this.process = process;
-        this.present = values(settings);
+        this.current = values(settings);
     }
 
     private static SortedMap<String, ConfigValue> values(OverlaySettings settings) {
@@ -61,54 +61,54 @@ final class ConfigReloader {
     }
 
     /**
-     * Reads the configuration and what it names again. Blocks.
+     * Reloads the configuration and the certificates. Blocks.
      *
-     * @throws OverlayException if a start with it would fail; then nothing has changed
+     * @throws OverlayException if the configuration is invalid; nothing has changed then
      */
     synchronized ReloadReport reload() {
-        OverlaySettings asked;
-        NodeSettings read;
+        OverlaySettings reloaded;
+        NodeSettings parsed;
         Optional<CertificateWatch> certificates;
         try {
-            asked = process.settings();
-            ServerSettings.validate(asked);
-            Config config = asked.config();
-            read = NodeSettings.from(Section.at(PekkoConfig.light(config), "banyan"));
-            certificates = read.security().credentials().isPresent() ? node.certificates() : Optional.empty();
-            // The last that can fail.
+            reloaded = process.settings();
+            ServerSettings.validate(reloaded);
+            Config config = reloaded.config();
+            parsed = NodeSettings.from(Section.at(PekkoConfig.light(config), "banyan"));
+            certificates = parsed.security().credentials().isPresent() ? node.certificates() : Optional.empty();
+            // Must be the last step that can fail, because it takes effect immediately.
             certificates.ifPresent(
                     watch -> watch.use(Section.at(config, "banyan").section("security")));
         } catch (ConfigException e) {
-            throw new OverlayException("nothing has changed, as the configuration has a mistake: " + e.getMessage(), e);
+            throw new OverlayException("invalid configuration, nothing was changed: " + e.getMessage(), e);
         }
-        SortedMap<String, ConfigValue> next = values(asked);
+        SortedMap<String, ConfigValue> next = values(reloaded);
         Set<String> live = new TreeSet<>();
-        Set<String> late = new TreeSet<>();
-        Stream.concat(present.keySet().stream(), next.keySet().stream())
-                .filter(key -> !Objects.equals(present.get(key), next.get(key)))
-                .forEach(key -> (isLive(key, certificates.isPresent()) ? live : late).add(key));
+        Set<String> needRestart = new TreeSet<>();
+        Stream.concat(current.keySet().stream(), next.keySet().stream())
+                .filter(key -> !Objects.equals(current.get(key), next.get(key)))
+                .forEach(key -> (isLive(key, certificates.isPresent()) ? live : needRestart).add(key));
         ReloadReport report = new ReloadReport(
                 changes(live, next),
-                changes(late, next),
+                changes(needRestart, next),
                 certificates.map(StatusReporter::certificate).orElse(null));
-        present.keySet().removeAll(live);
+        current.keySet().removeAll(live);
         next.forEach((key, value) -> {
             if (live.contains(key)) {
-                present.put(key, value);
+                current.put(key, value);
             }
         });
-        apply(live, read);
+        apply(live, parsed);
         LOG.info(
-                "node {} has read its configuration again: {} settings hold from now on, {} need a restart",
+                "node {} reloaded its configuration; changes applied: {}, waiting for a restart: {}",
                 node.name(),
                 live.size(),
-                late.size());
+                needRestart.size());
         return report;
     }
 
     private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> next) {
         return keys.stream()
-                .map(key -> new Change("banyan." + key, text(present.get(key)), text(next.get(key))))
+                .map(key -> new Change("banyan." + key, text(current.get(key)), text(next.get(key))))
                 .toList();
     }
 
@@ -118,7 +118,7 @@ final class ConfigReloader {
                 || key.equals(SOURCE)
                 || key.equals(LOG_LEVEL)
                 || key.startsWith(LABELS)
-                || encrypted && CERTIFICATES.contains(key);
+                || (encrypted && CERTIFICATES.contains(key));
     }
 
     /** Limits that the file does not change stay as 'banyan limits' has set them. */

@@ -4,16 +4,17 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Events of the API as lines of the journal that the admin interface shows. */
+/** Converts events to the entries of the admin API's event log. */
 final class JournalEntries {
     private JournalEntries() {}
 
-    /** Empty for members of the subtree that come and go: not this node's own place. */
+    /** Returns empty for events that the log omits, such as changes deeper in the subtree. */
     static Optional<JournalEntry> of(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged e) {
             return Optional.of(new JournalEntry(
@@ -28,34 +29,34 @@ final class JournalEntries {
                     JsonNumbers.millis(e.detached()),
                     e.reason().map(JournalEntries::reason).orElse(null)));
         } else if (event instanceof OverlayEvent.Orphaned e) {
-            return line(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
+            return entry(e.at(), "ORPHANED", e.lostParent(), null, e.cause(), e.detail());
         } else if (event instanceof OverlayEvent.ChildAttached e) {
-            return line(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
+            return entry(e.at(), "CHILD_ATTACHED", null, e.child(), null, "");
         } else if (event instanceof OverlayEvent.ChildDetached e) {
-            return line(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
+            return entry(e.at(), "CHILD_DETACHED", null, e.child(), null, e.reason());
         } else if (event instanceof OverlayEvent.ChildSuspected e) {
-            return line(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
+            return entry(e.at(), e.suspected() ? "CHILD_SUSPECTED" : "CHILD_RECOVERED", null, e.child(), null, "");
         } else if (event instanceof OverlayEvent.RootChanged e) {
-            return line(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
+            return entry(e.at(), "ROOT_CHANGED", null, e.root(), null, "");
         } else if (event instanceof OverlayEvent.TreeImpaired e) {
-            return line(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
+            return entry(e.at(), "TREE_IMPAIRED", null, e.member(), null, e.detail());
         } else if (event instanceof OverlayEvent.ReceiverDemoted e) {
-            return standstill(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            return stall(e.at(), "RECEIVER_DEMOTED", e.receiver(), e.topic(), e.publisher(), e.stalled());
         } else if (event instanceof OverlayEvent.ReceiverBlocks e) {
-            return standstill(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
+            return stall(e.at(), "RECEIVER_BLOCKS", e.receiver(), e.topic(), e.publisher(), e.stalled());
         } else if (event instanceof OverlayEvent.SubscriberCut e) {
-            return line(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
+            return entry(e.at(), "SUBSCRIBER_CUT", null, null, null, "topic " + e.topic() + " of " + e.publisher());
         } else if (event instanceof OverlayEvent.DemotedHere e) {
-            return line(
+            return entry(
                     e.at(), "DEMOTED_HERE", e.neighbour(), null, null, "topic " + e.topic() + " of " + e.publisher());
         } else if (event instanceof OverlayEvent.LiveRefused e) {
-            return line(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
+            return entry(e.at(), "LIVE_REFUSED", null, null, null, e.what() + ": banyan.live." + e.setting());
         } else if (event instanceof OverlayEvent.Missed e) {
-            return line(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
+            return entry(e.at(), "MISSED", null, null, null, e.count() + " events were dropped");
         } else if (event instanceof OverlayEvent.ControlLost e) {
-            return line(e.at(), "CONTROL_LOST", null, null, null, e.cause());
+            return entry(e.at(), "CONTROL_LOST", null, null, null, e.cause());
         } else if (event instanceof OverlayEvent.GroupRebuilt e) {
-            return line(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
+            return entry(e.at(), "GROUP_REBUILT", null, null, null, e.cause());
         } else if (event instanceof OverlayEvent.ControlRestored e) {
             return Optional.of(new JournalEntry(
                     e.at().toString(),
@@ -88,18 +89,18 @@ final class JournalEntries {
                         .toList());
     }
 
-    private static Optional<JournalEntry> standstill(
+    private static Optional<JournalEntry> stall(
             Instant at, String kind, String receiver, String topic, String publisher, Duration stalled) {
-        return line(
+        return entry(
                 at,
                 kind,
                 null,
                 receiver,
                 null,
-                "topic " + topic + " of " + publisher + " stood still for " + stalled.toMillis() + " ms");
+                "topic " + topic + " of " + publisher + " stalled for " + Durations.rounded(stalled));
     }
 
-    private static Optional<JournalEntry> line(
+    private static Optional<JournalEntry> entry(
             Instant at,
             String kind,
             @Nullable String from,

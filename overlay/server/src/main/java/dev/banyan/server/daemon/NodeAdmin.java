@@ -62,7 +62,7 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the admin interface of a standalone node asks and orders, answered by the node. Any thread. */
+/** Implements the admin API's backend for a standalone node. Thread-safe. */
 final class NodeAdmin implements AdminBackend {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAdmin.class);
     private static final int WATCH_SECONDS = 2;
@@ -73,7 +73,7 @@ final class NodeAdmin implements AdminBackend {
     private final SubmittedTransfers sent;
     private final LostMembers lost = new LostMembers();
 
-    /** @param reload reads the configuration again; may block */
+    /** @param reload reloads the configuration; may block */
     NodeAdmin(OverlayNode node, GroupMember group, Supplier<ReloadReport> reload) {
         this.node = node;
         this.group = group;
@@ -123,7 +123,7 @@ final class NodeAdmin implements AdminBackend {
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
 
-    /** Steps up to a node without a parent that says it is attached; -1 if there is no way. */
+    /** Counts the links up to an attached root; -1 if the ancestors lead to none. */
     private static int depth(TreeSurvey.Member member, Map<String, TreeSurvey.Member> members) {
         TreeSurvey.Member at = member;
         for (int depth = 0; depth <= members.size(); depth++) {
@@ -271,7 +271,7 @@ final class NodeAdmin implements AdminBackend {
                                         fileName,
                                         all.second(),
                                         options,
-                                        begun -> sent.remember(begun, "content that is handed over", fileName, options))
+                                        started -> sent.remember(started, "uploaded content", fileName, options))
                                 .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
     }
 
@@ -283,8 +283,7 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
         return group.rollback(directory, version, options)
-                .thenApply(transfer ->
-                        sent.remember(transfer, "the order to go back with " + directory, directory, options));
+                .thenApply(transfer -> sent.remember(transfer, "a rollback of " + directory, directory, options));
     }
 
     @Override
@@ -300,7 +299,7 @@ final class NodeAdmin implements AdminBackend {
                     String name = group.transfer(TransferId.parse(transfer.id()))
                             .map(TransferStatus::fileName)
                             .orElse(String.valueOf(uri.getHost()));
-                    return sent.remember(transfer, name + " of " + uri.getHost(), name, to);
+                    return sent.remember(transfer, name + " from " + uri.getHost(), name, to);
                 });
     }
 
@@ -311,7 +310,7 @@ final class NodeAdmin implements AdminBackend {
             survey.members().forEach(member -> others.add(member.name()));
             others.remove(node.name());
             if (others.isEmpty()) {
-                throw new OverlayException("this node knows no other member of its group");
+                throw new OverlayException("this node is the only known member of its group");
             }
             if (!to.receivers().isEmpty()) {
                 others.retainAll(group.resolve(to.receivers()));
@@ -425,25 +424,25 @@ final class NodeAdmin implements AdminBackend {
                 problems.add("not a member of the cluster: " + cluster.state());
             }
             if (!tree.attached()) {
-                problems.add("not attached to the tree of its group");
+                problems.add("not attached to the group's tree");
             }
             return new Health(problems.isEmpty(), problems);
         });
     }
 
-    /** On a thread of its own: it reads files, and tries certificates out. */
+    /** Runs on its own thread, because it reads files and tests certificates. */
     @Override
     public CompletionStage<ReloadReport> reload() {
-        return CompletableFuture.supplyAsync(reload, task -> begin("reload", task));
+        return CompletableFuture.supplyAsync(reload, task -> startThread("reload", task));
     }
 
     @Override
     public void leave() {
-        LOG.info("told to leave over the admin interface, as 'banyan leave' does: leaving gracefully");
-        begin("leave", node::close);
+        LOG.info("leaving gracefully, as requested through the admin API ('banyan leave')");
+        startThread("leave", node::close);
     }
 
-    private void begin(String what, Runnable task) {
+    private void startThread(String what, Runnable task) {
         Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
         thread.setDaemon(true);
         thread.start();

@@ -2,15 +2,15 @@ package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlaySettings;
 
-/** The process that runs a node of its own, as far as the node needs it while it runs. Called by any thread. */
+/** The services that a standalone node needs from its process. Called from any thread. */
 public interface NodeProcess {
     /**
-     * Reads the node's settings anew, from where they came at the start.
+     * Reads the settings again from their original sources.
      *
      * @throws com.typesafe.config.ConfigException if they cannot be read
      */
     OverlaySettings settings();
 
-    /** Logs from now on as {@code banyan.log-level} says. */
+    /** Sets the log level to a value of {@code banyan.log-level}. */
     void logLevel(String level);
 }

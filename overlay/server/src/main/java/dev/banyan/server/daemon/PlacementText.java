@@ -3,11 +3,13 @@ package dev.banyan.server.daemon;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
 
-/** Reasons for places in the tree in words, as the journal, {@code banyan why} and the console show them. */
+/** Describes the choice of a parent for the event log, {@code banyan why} and the console. */
 final class PlacementText {
     private PlacementText() {}
 
-    /** What spoke for a place, half a sentence; empty if that is not known. A basis of a later version is told as it is called. */
+    /**
+     * Returns a clause that can follow "because"; empty if the reason is unknown. An unknown code is returned as it is.
+     */
     static String of(OverlayEvent.ParentChanged change) {
         if (change.reason().isEmpty()) {
             return "";
@@ -18,39 +20,39 @@ final class PlacementText {
         return switch (reason.basis()) {
             case "LEAST_COST" ->
                 reason.turnedDown().isEmpty()
-                        ? parent + " was the only one that answered"
-                        : parent + " cost least of those with a free slot";
-            case "FREED" -> parent + " cost least, and its slot had become free when it was asked";
-            case "TOOK_OVER" -> "it took the place of " + other + ", which was to move below it";
-            case "EXCHANGED" -> "it changed places with " + other;
-            case "ADVISED" -> adviser(change) + " named " + parent;
-            case "FOUNDED" -> "it knew no older member";
-            case "HEIR" -> "it was the heir of the last root";
+                        ? parent + " was the only candidate that responded"
+                        : parent + " had the lowest cost among the candidates with a free slot";
+            case "FREED" -> parent + " had the lowest cost, and a slot had become free";
+            case "TOOK_OVER" -> "it replaced " + other + ", which moved below it";
+            case "EXCHANGED" -> "it swapped positions with " + other;
+            case "ADVISED" -> adviser(change) + " recommended " + parent;
+            case "FOUNDED" -> "it knew of no older member";
+            case "HEIR" -> "it was the successor of the previous root";
             case "RANK" -> "it ranks above " + other;
-            case "OLDEST" -> "no older member answered";
+            case "OLDEST" -> "no older member responded";
             default -> reason.basis();
         };
     }
 
     private static String adviser(OverlayEvent.ParentChanged change) {
         return switch (change.cause()) {
-            case "DISPLACED" -> change.from().orElse("the old parent");
-            case "BETTER_ROOT" -> "whoever told of the better root";
-            default -> "the rescue plan of " + change.from().orElse("the old parent");
+            case "DISPLACED" -> change.from().orElse("the previous parent");
+            case "BETTER_ROOT" -> "the member that announced the better root";
+            default -> "the failover plan of " + change.from().orElse("the previous parent");
         };
     }
 
-    /** What spoke against a possible parent. */
+    /** Describes why a candidate parent was rejected. */
     static String against(String verdict) {
         return switch (verdict) {
-            case "FORMER" -> "the parent before";
-            case "COSTS_MORE" -> "costs more";
+            case "FORMER" -> "previous parent";
+            case "COSTS_MORE" -> "higher cost";
             case "FULL" -> "no free slot";
-            case "TOO_LITTLE_GAIN" -> "saves too little for a move";
-            case "REFUSED" -> "refused or was silent";
-            case "BELOW" -> "below the node itself";
-            case "WORSE_ROOT" -> "follows a lower root";
-            case "NOT_ATTACHED" -> "no way to the root known";
+            case "TOO_LITTLE_GAIN" -> "gain too small to move";
+            case "REFUSED" -> "refused or timed out";
+            case "BELOW" -> "is a descendant";
+            case "WORSE_ROOT" -> "follows a lower-ranked root";
+            case "NOT_ATTACHED" -> "no known path to the root";
             default -> verdict;
         };
     }

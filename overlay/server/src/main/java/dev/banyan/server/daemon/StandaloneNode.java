@@ -17,6 +17,7 @@ import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.mirror.MirrorServer;
 import dev.banyan.server.tracing.TraceExport;
 import dev.banyan.server.tracing.TracingSettings;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node that runs for itself: in the group that its settings name, with an admin interface. Any thread. */
+/**
+ * A standalone node: joins the group that its settings name, and serves the admin API and the registry mirror.
+ * Thread-safe.
+ */
 public final class StandaloneNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
     private static final Duration ADMIN_RETRY = Duration.ofSeconds(1);
@@ -58,12 +62,10 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node and its admin interface; it joins its cluster and its group in the background.
+     * Starts the node and its admin API. The node joins its cluster and group in the background.
      *
-     * @param process what the node runs in
-     * @throws com.typesafe.config.ConfigException if a setting is missing or wrong
-     * @throws OverlayException if it cannot start: a port in use, a directory that cannot be written, a second node of the same
-     *     state directory
+     * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
+     * @throws OverlayException if a port or the state directory is in use, or a directory is not writable
      */
     public static StandaloneNode start(OverlaySettings settings, NodeProcess process) {
         ServerSettings server = ServerSettings.from(settings);
@@ -93,7 +95,7 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    /** The same for a node that keeps its settings as long as it runs. */
+    /** Starts a node whose settings never change. */
     public static StandaloneNode start(OverlaySettings settings) {
         return start(settings, new NodeProcess() {
             @Override
@@ -106,7 +108,7 @@ public final class StandaloneNode implements AutoCloseable {
         });
     }
 
-    /** The first time a failure ends the start; later, when the control plane was rebuilt, it is tried again. */
+    /** A failure aborts the first start. After a rebuild of the control plane, it is retried. */
     private synchronized void serveAdmin(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;
@@ -129,7 +131,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     private static OverlayException failure(@Nullable Throwable cause) {
-        return new OverlayException("the admin interface cannot start: " + cause, cause);
+        return new OverlayException("the admin API cannot start: " + cause, cause);
     }
 
     private int boundAdminPort() {
@@ -141,7 +143,7 @@ public final class StandaloneNode implements AutoCloseable {
         if (first) {
             throw why;
         }
-        LOG.warn("{}; trying again in {} ms", why.getMessage(), ADMIN_RETRY.toMillis());
+        LOG.warn("{}; retrying in {}", why.getMessage(), Durations.text(ADMIN_RETRY));
         CompletableFuture.delayedExecutor(ADMIN_RETRY.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> serveAdmin(system));
     }
@@ -150,12 +152,12 @@ public final class StandaloneNode implements AutoCloseable {
         LOG.info("received {} ({} bytes) from {}", file.path(), file.bytes(), file.source());
     }
 
-    /** A file of others that does not come whole. What the node itself sends is logged by whoever had it sent. */
+    /** Logs incoming transfers that did not complete. {@link SubmittedTransfers} logs outgoing ones. */
     private static void logEnd(TransferStatus transfer) {
         TransferStatus.Outcome outcome = transfer.outcome().orElseThrow();
         if (transfer.receivers().isEmpty() && outcome != TransferStatus.Outcome.COMPLETE) {
             LOG.info(
-                    "{} ({}) from {} has not arrived, {} of {} bytes were here: {}",
+                    "{} ({}) from {} ended after {} of {} bytes: {}",
                     transfer.fileName(),
                     transfer.id(),
                     transfer.source(),
@@ -165,10 +167,14 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    /** What concerns this node's own place; members of its subtree come and go without a word. */
+    /** Logs changes of this node's parent and children. */
     private static void logEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged e) {
-            LOG.info("parent {} -> {} ({})", e.from().orElse("none"), e.to().orElse("none, it is a root"), e.cause());
+            LOG.info(
+                    "parent {} -> {} ({})",
+                    e.from().orElse("none"),
+                    e.to().orElse("none, this node is the root"),
+                    e.cause());
         } else if (event instanceof OverlayEvent.Orphaned e) {
             LOG.info("lost parent {} ({}: {})", e.lostParent(), e.cause(), e.detail());
         } else if (event instanceof OverlayEvent.ChildAttached e) {
@@ -176,11 +182,11 @@ public final class StandaloneNode implements AutoCloseable {
         } else if (event instanceof OverlayEvent.ChildDetached e) {
             LOG.info("child {} detached ({})", e.child(), e.reason());
         } else if (event instanceof OverlayEvent.ChildSuspected e) {
-            LOG.info(e.suspected() ? "child {} is silent" : "child {} is heard again", e.child());
+            LOG.info(e.suspected() ? "child {} is unresponsive" : "child {} recovered", e.child());
         }
     }
 
-    /** One line: who this is and where it is reached. */
+    /** Returns one line with the node's name, group and addresses. */
     public synchronized String summary() {
         AdminServer running = admin;
         return "node " + node.name() + " of group " + group.name() + ": control " + node.controlAddress() + ", data "
@@ -191,13 +197,18 @@ public final class StandaloneNode implements AutoCloseable {
                                 + running.address().getPort());
     }
 
-    /** Completes when the node has stopped and its last traces are sent; exceptionally, with the reason, if it had to stop by itself. */
+    /**
+     * Completes when the node has stopped and exported its last traces; exceptionally if it stopped because of a
+     * failure.
+     */
     public CompletionStage<Done> ended() {
         return ended;
     }
 
-    /** Leaves gracefully and stops: children move first, then links close, then the cluster is left. Blocks until it is done;
-     * the admin interface answers until then. */
+    /**
+     * Stops gracefully: hands over the children, closes the links and leaves the cluster. Blocks; the admin API is
+     * served until the end.
+     */
     @Override
     public void close() {
         if (mirror != null) {

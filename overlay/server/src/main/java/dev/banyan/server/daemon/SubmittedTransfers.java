@@ -25,37 +25,44 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files that were sent over a node's admin interface: logs their begin and end, and takes orders about them. Any thread. */
+/**
+ * Tracks the transfers that were started through the admin API: logs their start and end, reports their progress, and
+ * limits or cancels them. Thread-safe.
+ */
 final class SubmittedTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(SubmittedTransfers.class);
     private static final int UNFINISHED_MAX = 20;
-    /** How fast less has left says nothing. */
-    private static final long TELLING_BYTES = 1 << 20;
+    /** Smaller transfers do not give a useful rate. */
+    private static final long RATE_SAMPLE_BYTES_MIN = 1 << 20;
 
     private static final int BYTE_BITS = 8;
 
     private final String nodeName;
     private final GroupMember group;
-    private final int most;
-    /** Oldest first; those that are over go when there are too many. */
+    private final int retainedMax;
+    /** Oldest first. Finished transfers are evicted beyond the limit. */
     private final Map<String, Sent> sent = new LinkedHashMap<>();
 
-    /** Bytes per second at which the last file left; 0 before there was one. */
+    /** Send rate of the last transfer in bytes per second; 0 before the first. */
     private volatile double lastRate;
 
     private record Sent(Transfer transfer, String fileName, SendOptions options) {}
 
-    /** @param most transfers that are remembered; more only as long as they go on */
-    SubmittedTransfers(String nodeName, GroupMember group, int most) {
+    /** @param retainedMax the number of transfers to retain; running ones are never evicted */
+    SubmittedTransfers(String nodeName, GroupMember group, int retainedMax) {
         this.nodeName = nodeName;
         this.group = group;
-        this.most = most;
+        this.retainedMax = retainedMax;
     }
 
-    /** A transfer has begun. @param what is sent, for the log */
+    /**
+     * Registers a transfer that has just started.
+     *
+     * @param what describes the content, for the log
+     */
     SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
         Sent entry = new Sent(transfer, fileName, options);
-        LOG.info("{} {} as {}", options.rehearsal() ? "asking who lacks" : "sending", what, transfer.id());
+        LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", what, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
                 logEnd(entry, result);
@@ -66,7 +73,7 @@ final class SubmittedTransfers {
         synchronized (sent) {
             sent.put(transfer.id(), entry);
             Iterator<Sent> oldest = sent.values().iterator();
-            while (sent.size() > most && oldest.hasNext()) {
+            while (sent.size() > retainedMax && oldest.hasNext()) {
                 if (oldest.next().transfer().completion().toCompletableFuture().isDone()) {
                     oldest.remove();
                 }
@@ -80,7 +87,7 @@ final class SubmittedTransfers {
             return;
         }
         long sentBytes = Math.min(result.fileBytes(), result.bytesSent());
-        if (sentBytes >= TELLING_BYTES) {
+        if (sentBytes >= RATE_SAMPLE_BYTES_MIN) {
             lastRate = sentBytes / (result.elapsed().toNanos() / 1e9);
         }
         String early = group.transfer(TransferId.parse(result.id()))
@@ -88,7 +95,7 @@ final class SubmittedTransfers {
                 .map(status -> " ended early, " + status.detail())
                 .orElse("");
         LOG.info(
-                "{} ({}){}: {} of {} members have it{}",
+                "{} ({}){}: delivered to {} of {} members{}",
                 entry.fileName(),
                 result.id(),
                 early,
@@ -96,42 +103,45 @@ final class SubmittedTransfers {
                 result.members().size(),
                 result.hookFailures().isEmpty()
                         ? ""
-                        : ", and the hook has not worked at "
-                                + result.hookFailures().size());
+                        : ", hook failed on " + result.hookFailures().size());
     }
 
-    /** How that transfer stands; empty if it was not sent here. */
+    /** Returns the progress of a transfer; empty if it is not registered. */
     Optional<SendReport> report(String id) {
-        return begun(id, transfer -> {});
+        return applyAndReport(id, transfer -> {});
     }
 
     /**
-     * Changes its limit.
+     * Changes the rate limit of a transfer.
      *
-     * @throws OverlayException if it has ended; the same for {@link #cancel}
+     * @throws OverlayException if the transfer has ended
      */
     Optional<SendReport> limit(String id, long bitsPerSecond) {
         requireNotEnded(id);
-        return begun(id, transfer -> transfer.limit(bitsPerSecond));
+        return applyAndReport(id, transfer -> transfer.limit(bitsPerSecond));
     }
 
-    /** Ends it early at all members. */
+    /**
+     * Cancels a transfer or a download on all members.
+     *
+     * @throws OverlayException if it has ended
+     */
     Optional<SendReport> cancel(String id) {
         requireNotEnded(id);
-        String reason = "cancelled by an operator at " + nodeName;
-        Optional<SendReport> known = begun(id, transfer -> {
-            LOG.info("an operator cancels {}", id);
+        String reason = "cancelled by an operator on " + nodeName;
+        Optional<SendReport> known = applyAndReport(id, transfer -> {
+            LOG.info("cancelling transfer {} on request", id);
             transfer.cancel(reason);
         });
         return known.isPresent() ? known : cancelFetch(TransferId.parse(id), reason);
     }
 
-    /** What this node fetches for its clients was not sent here, and is listed all the same. */
+    /** Downloads are not registered here, but they are listed among the transfers and can be cancelled. */
     private Optional<SendReport> cancelFetch(TransferId id, String reason) {
         Optional<TransferStatus> fetch = group.transfer(id)
                 .filter(status -> status.source().equals(nodeName) && status.state() == TransferStatus.State.RECEIVING);
         fetch.ifPresent(status -> {
-            LOG.info("an operator cancels the fetch {} of {}", id, status.fileName());
+            LOG.info("cancelling download {} of {} on request", id, status.fileName());
             group.cancelFetch(id, reason);
         });
         return fetch.map(status -> new SendReport(
@@ -157,18 +167,18 @@ final class SubmittedTransfers {
     private void requireNotEnded(String id) {
         for (TransferStatus transfer : group.transfers()) {
             if (transfer.id().equals(id) && transfer.state() == TransferStatus.State.ENDED) {
-                throw new OverlayException("the transfer " + id + " of " + transfer.fileName() + " has ended"
+                throw new OverlayException("transfer " + id + " of " + transfer.fileName() + " has ended"
                         + (transfer.detail().isEmpty() ? "" : ": " + transfer.detail()) + "; send the file again");
             }
         }
     }
 
-    private Optional<SendReport> begun(String id, Consumer<Transfer> order) {
+    private Optional<SendReport> applyAndReport(String id, Consumer<Transfer> action) {
         Optional<Sent> entry;
         synchronized (sent) {
             entry = Optional.ofNullable(sent.get(id));
         }
-        entry.ifPresent(found -> order.accept(found.transfer()));
+        entry.ifPresent(found -> action.accept(found.transfer()));
         return entry.map(this::report);
     }
 
@@ -232,11 +242,11 @@ final class SubmittedTransfers {
                 older.add(member.member());
             }
         }
-        long most = lacking.stream().mapToLong(SendReport.Lack::bytes).max().orElse(0);
-        return new SendReport.Rehearsal(seconds(most, options.limitBitsPerSecond()), lacking, older);
+        long largest = lacking.stream().mapToLong(SendReport.Lack::bytes).max().orElse(0);
+        return new SendReport.Rehearsal(seconds(largest, options.limitBitsPerSecond()), lacking, older);
     }
 
-    /** All get it at about the same time, whoever they are. */
+    /** Estimates the duration. Recipients receive concurrently, so their number does not matter. */
     private @Nullable Double seconds(long bytes, long limitBitsPerSecond) {
         double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BYTE_BITS;
         double rate = Math.min(limit, lastRate == 0 ? Double.MAX_VALUE : lastRate);

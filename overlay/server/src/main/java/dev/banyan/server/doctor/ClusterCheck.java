@@ -11,32 +11,34 @@ import dev.banyan.overlay.node.NodeSettings;
 import dev.banyan.overlay.node.PekkoConfig;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A node's way to its seeds, which it hails as if it were about to join, and whether their clocks agree with its own. */
+/** Probes a node's seeds as a joining node would, and compares their clocks with the local one. */
 final class ClusterCheck {
     private static final String SEEDS = "seeds";
-    private static final Duration END_TIME = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** Machines without a time server are some seconds apart, which harms nothing. */
-    private static final Duration CLOCKS_APART_MAX = Duration.ofMinutes(1);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
-    private final OverlaySettings asked;
+    private final OverlaySettings configured;
     private final NodeSettings settings;
     private final Machine machine;
     private final boolean isMember;
     private final String own;
     private final List<Finding> findings = new ArrayList<>();
 
-    ClusterCheck(OverlaySettings asked, NodeSettings settings, Optional<NodeStatus> running, Machine machine) {
-        this.asked = asked;
+    ClusterCheck(OverlaySettings configured, NodeSettings settings, Optional<NodeStatus> running, Machine machine) {
+        this.configured = configured;
         this.settings = settings;
         this.machine = machine;
         this.isMember = running.filter(status -> status.membership().state().equals("MEMBER"))
@@ -49,23 +51,23 @@ final class ClusterCheck {
         this.own = settings.control().advertised(settings.control().port());
     }
 
-    /** @param ownPort whether the node's own port is free, so that answers can come the way that they will come to the node */
-    List<Finding> look(boolean ownPort) {
-        List<String> places = new ArrayList<>(settings.seeds());
-        boolean isSeed = places.remove(own);
+    /** @param ownPort whether the node's control port is free, so that the probe can also test the return path */
+    List<Finding> run(boolean ownPort) {
+        List<String> seeds = new ArrayList<>(settings.seeds());
+        boolean isSeed = seeds.remove(own);
         if (!isLoopback(settings.control().advertisedHost())) {
-            places.removeIf(this::isOutOfReach);
+            seeds.removeIf(this::isOutOfReach);
         }
-        places.removeAll(ofOtherClusters(places));
-        if (places.isEmpty()) {
+        seeds.removeAll(ofOtherClusters(seeds));
+        if (seeds.isEmpty()) {
             return findings;
         }
         try {
-            List<Seen> seen = hail(ownPort ? asked : onAnyPort(), places);
+            List<Seen> seen = probe(ownPort ? configured : onAnyPort(), seeds);
             boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
             for (Seen one : seen) {
-                // Whoever is a seed itself founds the cluster if no other runs yet.
-                boolean mayWait = isMember || answered || isSeed && one.outcome() == Outcome.NOBODY;
+                // A seed founds the cluster if no other seed is running yet.
+                boolean mayWait = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
                 text(one)
                         .ifPresent(text -> findings.add(
                                 new Finding(SEEDS, !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
@@ -78,7 +80,7 @@ final class ClusterCheck {
     }
 
     private OverlaySettings onAnyPort() {
-        return asked.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
+        return configured.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
     }
 
     private boolean isOutOfReach(String seed) {
@@ -88,8 +90,8 @@ final class ClusterCheck {
                     SEEDS,
                     true,
                     "the seed " + seed
-                            + " (banyan.seed-nodes) is on a loopback address, which means another machine at each"
-                            + " node; write the address at which the others reach it"));
+                            + " (banyan.seed-nodes) is a loopback address, which other machines cannot"
+                            + " reach; use the seed's network address"));
         }
         return loopback;
     }
@@ -114,42 +116,41 @@ final class ClusterCheck {
      */
     private List<String> ofOtherClusters(List<String> seeds) {
         int port = settings.link().listen().port();
-        List<String> strangers = new ArrayList<>();
+        List<String> foreign = new ArrayList<>();
         if (port == 0 || seeds.isEmpty()) {
-            return strangers;
+            return foreign;
         }
-        try (ClusterNameProbe names = new ClusterNameProbe(asked)) {
+        try (ClusterNameProbe names = new ClusterNameProbe(configured)) {
             for (String seed : seeds) {
-                String place = hostOf(seed) + ":" + port;
-                Optional<Outcome> noWay = SeedCheck.connect(place);
-                if (noWay.isEmpty()) {
+                String address = hostOf(seed) + ":" + port;
+                Optional<Outcome> failure = SeedCheck.connect(address);
+                if (failure.isEmpty()) {
                     names.otherThan(new InetSocketAddress(hostOf(seed), port), seed)
                             .ifPresent(why -> {
-                                strangers.add(seed);
+                                foreign.add(seed);
                                 findings.add(new Finding(
                                         SEEDS,
                                         true,
-                                        "the seed " + seed + " (banyan.seed-nodes) is of another cluster: " + why
-                                                + "; set banyan.cluster to the same name at all nodes"));
+                                        "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
+                                                + "; set banyan.cluster to the same name on all nodes"));
                             });
-                } else if (noWay.get() == Outcome.DROPPED
+                } else if (failure.get() == Outcome.DROPPED
                         && SeedCheck.connect(seed).isEmpty()) {
                     findings.add(new Finding(
                             SEEDS,
                             true,
-                            "connections to " + place + " (banyan.link.port) get no answer, while those to the seed "
-                                    + seed
-                                    + " do: a firewall drops them; let TCP to port " + port
-                                    + " pass between the nodes"));
+                            "connections to " + address + " (banyan.link.port) time out although the seed " + seed
+                                    + " is reachable, so a firewall drops them; allow TCP port " + port
+                                    + " between the nodes"));
                 }
             }
         } catch (LinkServiceException e) {
             findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
         }
-        return strangers;
+        return foreign;
     }
 
-    private List<Seen> hail(OverlaySettings listening, List<String> places) {
+    private List<Seen> probe(OverlaySettings listening, List<String> seeds) {
         Section banyan = Section.at(listening.config(), "banyan");
         Optional<NodeTls> tls = NodeTls.of(banyan.section("security"), settings.name());
         try {
@@ -157,10 +158,10 @@ final class ClusterCheck {
                     ControlPlane.start(NodeSettings.from(banyan), tls, PekkoConfig.light(listening.config()));
             try {
                 return SeedCheck.look(
-                        control.current(), control.address(), places, tls.map(own -> own::distrust), machine::now);
+                        control.current(), control.address(), seeds, tls.map(own -> own::distrust), machine::now);
             } finally {
                 control.beginStop();
-                control.terminate(END_TIME);
+                control.terminate(STOP_TIMEOUT);
             }
         } finally {
             tls.ifPresent(NodeTls::close);
@@ -175,48 +176,42 @@ final class ClusterCheck {
             case ANSWERS -> Optional.empty();
             case UNKNOWN_HOST ->
                 Optional.of(
-                        "the host of the seed " + seed + " does not resolve; correct its name, or write its address");
+                        "the host of the seed " + seed + " does not resolve; correct the name, or use an IP address");
             case NOBODY ->
-                Optional.of("nobody listens at the seed " + seed + "; start the node there, or correct host and port");
+                Optional.of("the seed " + seed + " refuses connections; start that node, or correct the host and port");
             case DROPPED ->
                 Optional.of("connections to the seed " + seed
-                        + " get no answer: a firewall drops them, or the machine is off; let TCP to port " + port
-                        + " pass between the nodes");
-            case UNFIT -> Optional.of("the seed " + seed + " cannot take this node in: " + seen.detail());
+                        + " time out: a firewall drops them, or the machine is down; allow TCP port " + port
+                        + " between the nodes");
+            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + seen.detail());
             case DISTRUSTED ->
                 Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
-                        + "; give both nodes certificates of the same CA");
+                        + "; give both nodes certificates from the same CA");
             case MUTE ->
-                Optional.of("the seed " + seed + " takes connections and does not answer; compare the address and"
+                Optional.of("the seed " + seed + " accepts connections but does not respond; compare the address and"
                         + " banyan.cluster ('" + settings.cluster()
-                        + "' here) with what 'banyan status' shows there, and let TCP from there to " + own + " pass");
+                        + "' here) with what 'banyan status' shows there, and allow TCP from there to " + own);
         };
     }
 
     /** If most differ, it is this machine's clock that is wrong. */
     private void clocks(List<Seen> seen) {
-        List<Seen> told =
+        List<Seen> reported =
                 seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
-        List<Seen> apart = told.stream()
-                .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCKS_APART_MAX) > 0)
+        List<Seen> apart = reported.stream()
+                .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
                 .toList();
-        boolean here = 2 * apart.size() > told.size();
+        boolean here = 2 * apart.size() > reported.size();
         for (Seen one : apart) {
             Duration ahead = one.clockAhead().orElseThrow();
+            Duration skew = ahead.abs().plusSeconds(30).truncatedTo(ChronoUnit.MINUTES);
             findings.add(new Finding(
                     "clock",
                     here,
-                    "the clock of this machine (" + machine.now() + ") is " + shown(ahead.abs())
+                    "the clock of this machine (" + machine.now() + ") is " + Durations.rounded(skew)
                             + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + one.address()
-                            + "; certificates and times depend on it: set it by a time server, 'timedatectl set-ntp true', "
-                            + (here ? "here" : "there")));
+                            + "; certificate checks and timestamps depend on it, so enable NTP on "
+                            + (here ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));
         }
-    }
-
-    private static String shown(Duration time) {
-        double hours = time.toSeconds() / 3600.0;
-        return hours >= 48
-                ? Math.round(hours / 24) + " days"
-                : hours >= 2 ? Math.round(hours) + " hours" : time.toMinutes() + " minutes";
     }
 }

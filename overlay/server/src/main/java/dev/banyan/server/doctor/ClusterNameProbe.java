@@ -21,9 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Asks nodes whether they are of another cluster: links say so, while the control channel does not answer other clusters at all. */
+/**
+ * Detects nodes of another cluster by opening a link. The link handshake reports the mismatch, whereas the control
+ * channel ignores other clusters.
+ */
 final class ClusterNameProbe implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeSettings settings;
     private final LinkService links;
@@ -36,13 +39,13 @@ final class ClusterNameProbe implements AutoCloseable {
                 settings.link(),
                 new Identity(settings.cluster(), new NodeId(settings.name(), 0, "127.0.0.1:1")),
                 NodeTls.of(banyan.section("security"), settings.name()),
-                offered -> offered.refuse(LinkReason.STOPPING, "this is no node", List.of()),
+                offered -> offered.refuse(LinkReason.STOPPING, "this is 'banyan doctor', not a node", List.of()),
                 EmulatedNetwork.NONE,
                 System::nanoTime));
     }
 
     /**
-     * What the node says that takes links there, if it is of another cluster.
+     * Returns the rejection of the node at that address if it belongs to another cluster.
      *
      * @param node its control address
      */
@@ -55,7 +58,7 @@ final class ClusterNameProbe implements AutoCloseable {
                 new LinkKind.Repair(),
                 new Ended(end));
         LinkEnd late = LinkEnd.of(LinkReason.SILENT, "", false);
-        LinkEnd how = end.completeOnTimeout(late, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        LinkEnd how = end.completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         return how.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(how.cause()) : Optional.empty();
     }
@@ -64,7 +67,7 @@ final class ClusterNameProbe implements AutoCloseable {
     private record Ended(CompletableFuture<LinkEnd> end) implements LinkListener {
         @Override
         public void opened(Link link) {
-            link.close("it was only to see who is there");
+            link.close("the probe is complete");
         }
 
         @Override

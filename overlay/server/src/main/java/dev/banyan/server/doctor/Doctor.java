@@ -26,15 +26,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks for what keeps a node from its work: in its configuration, at its machine and on its way to the others. Changes nothing and joins
- * nothing; the node may run meanwhile. One use, by one thread.
+ * Diagnoses a node's configuration, its machine and its connectivity. Changes nothing and joins no cluster, so the node
+ * may be running.
  */
 public final class Doctor {
     /** Below that a node soon cannot write what it has to remember. */
     private static final long FREE_BYTES_MIN = 100L << 20;
 
     /** What a node has open besides its connections: libraries, files that come and go, what they wait with. */
-    private static final int OTHER_FILES = 256;
+    private static final long OTHER_FILES = 256;
 
     private final Machine machine;
     private final List<Finding> findings = new ArrayList<>();
@@ -44,10 +44,10 @@ public final class Doctor {
     }
 
     /**
-     * Examines a node. Blocks for up to some ten seconds.
+     * Examines a node. Can block for tens of seconds.
      *
-     * @param running what the node says of itself; empty if it does not run
-     * @return what there is to say; empty if all is well
+     * @param running the node's status; empty if it is not running
+     * @return the findings; empty if there are none
      */
     public static List<Finding> examine(OverlaySettings settings, Optional<NodeStatus> running) {
         return examine(settings, running, Machine.THIS);
@@ -72,14 +72,15 @@ public final class Doctor {
             return;
         }
         boolean certified = certificate(banyan, settings);
-        boolean hosts = host("banyan.control", settings.control())
-                & host("banyan.link", settings.link().listen());
+        boolean controlHost = host("banyan.control", settings.control());
+        boolean linkHost = host("banyan.link", settings.link().listen());
+        boolean hosts = controlHost && linkHost;
         directories(banyan, settings);
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
         if (certified && hosts) {
-            findings.addAll(new ClusterCheck(asked, settings, running, machine).look(free));
+            findings.addAll(new ClusterCheck(asked, settings, running, machine).run(free));
         }
     }
 
@@ -90,14 +91,14 @@ public final class Doctor {
     /** Whether other nodes would take it. */
     private boolean certificate(Section banyan, NodeSettings settings) {
         Section security = banyan.section("security");
-        String renew = "; renew it: 'banyan ca issue " + settings.name() + " --replace', or ask whoever made it";
+        String renew = "; renew it with 'banyan ca issue " + settings.name() + " --replace', or through your CA";
         try {
             Optional<Expiry> expiry = Expiry.of(security);
             if (expiry.isPresent() && !expiry.get().at().isAfter(machine.now())) {
                 problem(
                         "certificate",
                         "the certificate of " + expiry.get().subject()
-                                + " (banyan.security.certificate) has expired at "
+                                + " (banyan.security.certificate) expired at "
                                 + expiry.get().at() + renew);
                 return false;
             }
@@ -127,7 +128,7 @@ public final class Doctor {
             if (bind(own, 0).isPresent()) {
                 problem(
                         "host",
-                        section + ".host is " + listen.host() + ", which is no address of this machine; set one of "
+                        section + ".host is " + listen.host() + ", which is not an address of this machine; use one of "
                                 + addresses());
                 return false;
             }
@@ -142,7 +143,7 @@ public final class Doctor {
             problem(
                     "host",
                     section + ".advertised-host is " + listen.advertisedHost()
-                            + ", which does not resolve here; set an address at which the others reach this machine");
+                            + ", which does not resolve here; set an address at which other nodes can reach this machine");
             return false;
         }
     }
@@ -166,15 +167,12 @@ public final class Doctor {
     }
 
     private boolean ports(NodeSettings settings, AdminSettings admin) {
-        return port(
-                        "banyan.control.port",
-                        settings.control().host(),
-                        settings.control().port())
-                & port(
-                        "banyan.link.port",
-                        settings.link().listen().host(),
-                        settings.link().listen().port())
-                & port("banyan.admin.port", admin.host(), admin.port());
+        ListenSettings control = settings.control();
+        ListenSettings link = settings.link().listen();
+        boolean controlFree = port("banyan.control.port", control.host(), control.port());
+        boolean linkFree = port("banyan.link.port", link.host(), link.port());
+        boolean adminFree = port("banyan.admin.port", admin.host(), admin.port());
+        return controlFree && linkFree && adminFree;
     }
 
     private boolean port(String key, String host, int port) {
@@ -182,8 +180,8 @@ public final class Doctor {
             Optional<String> why = bind(InetAddress.getByName(host), port);
             why.ifPresent(reason -> problem(
                     "port",
-                    key + " is " + port + ", where this user cannot listen: " + reason + "; 'ss -ltnp sport = :" + port
-                            + "' shows who does; end that process, or choose another port"));
+                    key + " is " + port + ", which cannot be bound: " + reason + "; 'ss -ltnp sport = :" + port
+                            + "' shows the process that uses it; stop that process, or choose another port"));
             return why.isEmpty();
         } catch (IOException e) {
             problem("host", key + ": the host " + host + " does not resolve; correct it");
@@ -215,10 +213,12 @@ public final class Doctor {
                 problem(
                         "disk",
                         "the disk of " + directory + " (" + key + ") is full: " + (free >> 20)
-                                + " MiB are free; delete what nobody needs, or name a directory on another disk");
+                                + " MiB free; free up space, or use a directory on another disk");
             }
         } catch (IOException e) {
-            problem("disk", "the disk of " + directory + " (" + key + ") does not answer: " + e + "; check it");
+            problem(
+                    "disk",
+                    "the disk of " + directory + " (" + key + ") cannot be queried: " + e + "; check the mount");
         }
     }
 
@@ -230,7 +230,7 @@ public final class Doctor {
             if (max < needed) {
                 problem(
                         "files",
-                        "a process may open " + max + " files here (ulimit -n), and the node may need " + needed
+                        "the open file limit is " + max + " (ulimit -n), but the node may need " + needed
                                 + " for banyan.link.max-connections = "
                                 + settings.link().maxConnections()
                                 + "; raise the limit: 'ulimit -n 65536', or LimitNOFILE=65536 in a systemd unit");
@@ -242,17 +242,17 @@ public final class Doctor {
         if (!status.membership().state().equals("MEMBER")) {
             problem(
                     "node",
-                    "the node runs and is no member of its cluster: "
+                    "the node is running but has not joined its cluster: "
                             + status.membership().detail());
         } else if (!status.place().attached()) {
             problem(
                     "node",
-                    "the node is a member of its cluster and has no place in the tree of its group; if that lasts, let TCP to"
-                            + " the ports of banyan.link pass between all nodes");
+                    "the node has joined its cluster but is not attached to the group's tree; if this persists,"
+                            + " allow TCP to banyan.link.port between all nodes");
         }
         NodeStatus.Certificate certificate = status.certificate();
         if (certificate != null && certificate.problem() != null) {
-            problem("certificate", "the node still uses its former certificate: " + certificate.problem());
+            problem("certificate", "the node still uses its previous certificate: " + certificate.problem());
         }
     }
 }

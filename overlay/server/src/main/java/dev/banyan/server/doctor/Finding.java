@@ -1,10 +1,10 @@
 package dev.banyan.server.doctor;
 
 /**
- * What {@link Doctor} has to say about a node.
+ * A result of {@link Doctor}.
  *
- * @param check what it looked at: configuration, host, port, directory, disk, files, certificate, clock, seeds, node
- * @param problem whether the node cannot do its work as long as that is so; else it is good to know
- * @param text one line: what is wrong, with which value, what to do next
+ * @param check configuration, host, port, directory, disk, files, certificate, clock, seeds or node
+ * @param problem true if it prevents the node from working; false for a warning
+ * @param text one line: the fault, the value and the next step
  */
 public record Finding(String check, boolean problem, String text) {}

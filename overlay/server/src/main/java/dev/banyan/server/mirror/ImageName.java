@@ -17,7 +17,7 @@ public record ImageName(String registry, String repository, String reference) {
      * Reads {@code nginx}, {@code ghcr.io/team/app:1.2} and {@code localhost:5000/app@sha256:...}, as Docker does. A digest counts more
      * than a tag beside it.
      *
-     * @throws IllegalArgumentException if it names no image
+     * @throws IllegalArgumentException if it is not a valid image name
      */
     public static ImageName parse(String text) {
         int slash = text.indexOf('/');
@@ -36,8 +36,8 @@ public record ImageName(String registry, String repository, String reference) {
         boolean isSound = RegistryPath.parse(name.manifest().toString()).isPresent()
                 && (at < 0 || name.manifest().hasDigest());
         if (!isSound) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' names no image; write it as for 'docker pull', such as ghcr.io/team/app:1.2");
+            throw new IllegalArgumentException("'" + text
+                    + "' is not a valid image name; write it as for 'docker pull', such as ghcr.io/team/app:1.2");
         }
         return name;
     }

@@ -27,11 +27,11 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (pull.exchange().isHead()) {
             return false;
         }
-        Optional<Tags.Meaning> meaning;
+        Optional<Tags.Resolution> resolution;
         try (OriginAnswer head = pull.head(uri())) {
-            meaning = resolve(head);
+            resolution = resolve(head);
         }
-        return meaning.isPresent() && send(meaning.get(), false);
+        return resolution.isPresent() && send(resolution.get(), false);
     }
 
     @Override
@@ -42,13 +42,13 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
 
     @Override
     public boolean serveCached() throws IOException {
-        Optional<Tags.Meaning> meaning = tags.last(pull.registry(), path)
-                .or(() -> Optional.of(new Tags.Meaning(path.reference(), "")).filter(any -> path.hasDigest()));
-        return meaning.isPresent() && send(meaning.get(), true);
+        Optional<Tags.Resolution> resolution = tags.last(pull.registry(), path)
+                .or(() -> Optional.of(new Tags.Resolution(path.reference(), "")).filter(any -> path.hasDigest()));
+        return resolution.isPresent() && send(resolution.get(), true);
     }
 
     /** Reads and remembers the digest and the media type; empty if the response does not settle both. */
-    private Optional<Tags.Meaning> resolve(OriginAnswer answer) {
+    private Optional<Tags.Resolution> resolve(OriginAnswer answer) {
         String digest = path.hasDigest()
                 ? path.reference()
                 : answer.header(Relay.DIGEST).orElse("");
@@ -58,9 +58,9 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         }
         // A generic type may be the default of a server that sets the real one only for GET.
         boolean isSpecific = type.startsWith("application/vnd.");
-        Tags.Meaning meaning = new Tags.Meaning(digest, type);
-        tags.remember(pull.registry(), path, meaning);
-        return Optional.of(meaning).filter(any -> isSpecific);
+        Tags.Resolution resolution = new Tags.Resolution(digest, type);
+        tags.remember(pull.registry(), path, resolution);
+        return Optional.of(resolution).filter(any -> isSpecific);
     }
 
     private RegistryPath byDigest(String digest) {
@@ -68,8 +68,8 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     }
 
     /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
-    private boolean send(Tags.Meaning meaning, boolean onlyCached) throws IOException {
-        FetchedContent content = pull.fetch(byDigest(meaning.digest()), onlyCached);
+    private boolean send(Tags.Resolution resolution, boolean onlyCached) throws IOException {
+        FetchedContent content = pull.fetch(byDigest(resolution.digest()), onlyCached);
         if (content.bytes() > BYTES_MAX) {
             return false;
         }
@@ -77,14 +77,14 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         String type;
         try (InputStream stream = content.stream(0)) {
             body = stream.readAllBytes();
-            type = meaning.type().isEmpty() ? declaredType(body) : meaning.type();
+            type = resolution.type().isEmpty() ? declaredType(body) : resolution.type();
         } catch (IOException e) {
             throw new GroupException(e);
         }
         pull.exchange()
                 .responseHeaders()
                 .set("Content-Type", type)
-                .set(Relay.DIGEST, meaning.digest())
+                .set(Relay.DIGEST, resolution.digest())
                 .set(Blob.SOURCE, content.from().name());
         pull.exchange().respond(Status.OK, body);
         return true;

@@ -54,7 +54,7 @@ final class MirrorHandler implements HttpHandler {
                     exchange,
                     Status.LOOP_DETECTED,
                     "UNSUPPORTED",
-                    "banyan.mirror names the address of a mirror as a registry");
+                    "request loop: a registry in banyan.mirror points to a mirror");
         } else if (registry.isEmpty()) {
             ErrorResponse.send(
                     exchange, Status.NOT_FOUND, "NAME_UNKNOWN", "this registry is not listed in banyan.mirror");

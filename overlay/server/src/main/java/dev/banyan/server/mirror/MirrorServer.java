@@ -76,7 +76,7 @@ public final class MirrorServer implements AutoCloseable {
                 mirror.close();
                 throw new OverlayException(
                         "the mirror cannot listen on port " + port + " (banyan.mirror): " + e.getMessage()
-                                + "; another process may use it",
+                                + "; check whether another process uses it",
                         e);
             }
         }

@@ -33,7 +33,7 @@ public record MirrorSettings(
             Registry other = registries.put(registry.name(), registry);
             if (other != null && !other.base().equals(registry.base())) {
                 LOG.warn(
-                        "banyan.mirror.registries names {} twice; using {}, not {}. Write NAME=URL to tell them apart",
+                        "banyan.mirror.registries names {} twice; using {}, not {}. Write NAME=URL to distinguish them",
                         registry.name(),
                         registry.base(),
                         other.base());
@@ -45,13 +45,13 @@ public record MirrorSettings(
             boolean isPort = port.matches("[1-9][0-9]{0,4}") && Integer.parseInt(port) <= PORT_MAX;
             if (!isPort) {
                 throw section.bad(
-                        "ports", "must have ports as names, such as \"5001\" = \"ghcr.io\"; one was '" + port + "'");
+                        "ports", "must have port numbers as keys, such as \"5001\" = \"ghcr.io\", was '" + port + "'");
             }
             ports.put(Integer.valueOf(port), registry(section, "ports", entry.getValue()));
         }
         int port = section.intBetween(0, PORT_MAX, "port");
         if (port > 0 && registries.isEmpty()) {
-            throw section.bad("registries", "must name those that clients may ask for at port " + port + ", was empty");
+            throw section.bad("registries", "must list the registries to serve on port " + port + ", was empty");
         }
         return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin"));
     }

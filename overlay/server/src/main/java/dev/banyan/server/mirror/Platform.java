@@ -17,14 +17,14 @@ public record Platform(String os, String architecture, String variant) {
     /**
      * Reads {@code linux/arm64} or {@code linux/arm/v7}.
      *
-     * @throws IllegalArgumentException if it is no platform
+     * @throws IllegalArgumentException if it is not a valid platform
      */
     public static Platform parse(String text) {
         if (!FORM.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no platform; write it as linux/amd64 or linux/arm/v7");
+                    "'" + text + "' is not a valid platform; write it as linux/amd64 or linux/arm/v7");
         }
-        String[] parts = text.split("/");
+        String[] parts = text.split("/", -1);
         return new Platform(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
     }
 

@@ -28,7 +28,7 @@ final class Tags {
      * @param digest of the manifest
      * @param type its media type; empty if the registry sent none
      */
-    record Meaning(String digest, String type) {}
+    record Resolution(String digest, String type) {}
 
     private final boolean areKept;
     private final Function<String, CompletionStage<FetchedContent>> kept;
@@ -46,22 +46,22 @@ final class Tags {
     }
 
     /** Records what the registry has just reported. */
-    void remember(Registry registry, RegistryPath tag, Meaning meaning) {
+    void remember(Registry registry, RegistryPath tag, Resolution resolution) {
         Optional<ContentCache> store = origins.store();
         if (!areKept || store.isEmpty()) {
             return;
         }
         try {
-            store.get().put(key(registry, tag), JSON.writeValueAsBytes(meaning));
+            store.get().put(key(registry, tag), JSON.writeValueAsBytes(resolution));
         } catch (IOException e) {
             LOG.warn("cannot store the digest of {} for an outage of {}", tag, registry.name(), e);
         }
     }
 
     /** The last resolution by this node, or else by another member; empty if there is none. */
-    Optional<Meaning> last(Registry registry, RegistryPath tag) {
+    Optional<Resolution> last(Registry registry, RegistryPath tag) {
         try (InputStream content = kept.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
-            return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Meaning.class));
+            return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Resolution.class));
         } catch (CompletionException e) {
             if (e.getCause() instanceof OverlayException) {
                 return Optional.empty();

@@ -42,7 +42,7 @@ public final class TraceExport implements AutoCloseable {
                     .getOpenTelemetrySdk());
         } catch (ConfigurationException e) {
             throw new OverlayException(
-                    "traces cannot be sent: " + e.getMessage() + "; correct the OTEL_ variables of this process", e);
+                    "cannot export traces: " + e.getMessage() + "; correct the OTEL_* environment variables", e);
         }
     }
 

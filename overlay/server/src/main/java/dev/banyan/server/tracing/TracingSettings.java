@@ -44,7 +44,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
         } catch (IllegalArgumentException e) {
             // The same answer.
         }
-        throw section.bad("endpoint", "must be an address such as \"http://127.0.0.1:4318\", was '" + text + "'");
+        throw section.bad("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }
 
     /** Variables that a platform sets for all processes must not keep a node from starting. */

@@ -103,10 +103,9 @@ class CaDirectoryTest {
     void replacesNoKeyWithoutBeingTold() throws IOException {
         assertThatThrownBy(() -> authority.create("banyan", YEAR, now))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("ca.key is there already");
+                .hasMessageContaining("ca.key already exists");
         byte[] key = Files.readAllBytes(issue("a").key());
-        assertThatThrownBy(() -> issue("a"))
-                .hasMessageContaining("key.pem is there already; replace it with --replace");
+        assertThatThrownBy(() -> issue("a")).hasMessageContaining("key.pem already exists; replace it with --replace");
         assertThat(temporary.resolve("a/key.pem")).hasBinaryContent(key);
         authority.issue(request("a", YEAR, true), now);
         assertThat(Files.readAllBytes(temporary.resolve("a/key.pem"))).isNotEqualTo(key);
@@ -115,10 +114,10 @@ class CaDirectoryTest {
     @Test
     void saysWhatIsWrongWithAnAuthority() throws IOException {
         assertThatThrownBy(() -> new CaDirectory(temporary.resolve("none")).issue(request("a", YEAR, false), now))
-                .hasMessageContaining("there is no authority in")
-                .hasMessageContaining("'banyan ca init' makes one");
+                .hasMessageContaining("there is no CA in")
+                .hasMessageContaining("create one with 'banyan ca init'");
         assertThatThrownBy(() -> authority.issue(request("a", YEAR, false), now.plus(YEAR.multipliedBy(11))))
-                .hasMessageContaining("has expired on");
+                .hasMessageContaining("expired at");
         Files.delete(authority.path().resolve("ca.key"));
         assertThatThrownBy(() -> issue("a")).hasMessageContaining("ca.key").hasMessageContaining("no such file");
     }

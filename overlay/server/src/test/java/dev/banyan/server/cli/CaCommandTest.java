@@ -55,10 +55,10 @@ class CaCommandTest {
     @Test
     void saysWhyItCannotAndWhatToDo() {
         assertThat(ca("issue", "node-1")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("there is no authority in", "'banyan ca init' makes one");
+        assertThat(console.err()).contains("there is no CA in", "create one with 'banyan ca init'");
         assertThat(ca("init")).isEqualTo(ExitCode.OK);
         assertThat(ca("init")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("ca.key is there already");
+        assertThat(console.err()).contains("ca.key already exists");
         assertThat(ca("issue", "../node")).isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).contains("NODE must be 1 to 64 letters", "'../node'");
         assertThat(ca("issue", "node", "--days", "0")).isEqualTo(ExitCode.USAGE);

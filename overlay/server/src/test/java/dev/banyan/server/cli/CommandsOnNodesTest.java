@@ -148,7 +148,7 @@ class CommandsOnNodesTest {
 
             Files.writeString(config("b"), before + "\nbanyan { labels { role = db }, link.max-connections = none }\n");
             assertThat(console.run("reload", "--node", config("b").toString())).isEqualTo(ExitCode.FAILED);
-            assertThat(console.err()).contains("nothing has changed", "banyan.link.max-connections", "none");
+            assertThat(console.err()).contains("nothing was changed", "banyan.link.max-connections", "none");
         } finally {
             Files.writeString(config("b"), before);
             console.run("reload", "--node", config("b").toString());
@@ -467,7 +467,7 @@ class CommandsOnNodesTest {
             client.cancel(fetch.orElseThrow().id());
 
             assertThat(got.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.FAILED);
-            assertThat(getting.err()).contains("cancelled by an operator at a");
+            assertThat(getting.err()).contains("cancelled by an operator on a");
             rest.complete(null);
         }
     }

@@ -116,7 +116,7 @@ class DoctorTest {
     @Test
     void namesAHostThatIsNotThisMachine() {
         onlyProblem(settings().with("banyan.control.host", "192.0.2.7").with("banyan.security.insecure", true), "host")
-                .contains("banyan.control.host is 192.0.2.7", "no address of this machine", "127.0.0.1");
+                .contains("banyan.control.host is 192.0.2.7", "not an address of this machine", "127.0.0.1");
     }
 
     @Test
@@ -142,7 +142,7 @@ class DoctorTest {
     @Test
     void namesALowLimitOfOpenFiles() {
         machine.openFiles = 1024;
-        onlyProblem(settings(), "files").contains("1024 files", "ulimit -n 65536", "LimitNOFILE");
+        onlyProblem(settings(), "files").contains("limit is 1024", "ulimit -n 65536", "LimitNOFILE");
     }
 
     @Test
@@ -152,7 +152,7 @@ class DoctorTest {
                 new TestAuthority(directory, "ours").issueExpired("b").entrySet()) {
             settings = settings.with("banyan.security." + file.getKey(), file.getValue());
         }
-        onlyProblem(settings, "certificate").contains("CN=b", "has expired at", "banyan ca issue b --replace");
+        onlyProblem(settings, "certificate").contains("CN=b", "expired at", "banyan ca issue b --replace");
     }
 
     @Test
@@ -174,7 +174,7 @@ class DoctorTest {
     @Test
     void namesAClockThatIsADayOff() {
         machine.clockAhead = Duration.ofDays(-1);
-        onlyProblem(joining(), "clock").contains("24 hours behind that of " + other.controlAddress(), "set-ntp");
+        onlyProblem(joining(), "clock").contains("24 h behind that of " + other.controlAddress(), "set-ntp");
     }
 
     @Test
@@ -203,9 +203,9 @@ class DoctorTest {
             String dropped = ELSEWHERE + ":" + wall.getLocalPort();
             List<Finding> findings = examine(settings().withSeeds(List.of(nobody, dropped)));
             assertThat(findings).hasSize(2).allMatch(Finding::problem);
-            assertThat(findings.get(0).text()).contains("nobody listens at the seed " + nobody);
+            assertThat(findings.get(0).text()).contains("the seed " + nobody, "refuses connections");
             assertThat(findings.get(1).text())
-                    .contains("connections to the seed " + dropped, "a firewall drops them", "let TCP to port");
+                    .contains("connections to the seed " + dropped, "a firewall drops them", "allow TCP port");
         } finally {
             for (Socket waiting : queue) {
                 waiting.close();
@@ -218,7 +218,7 @@ class DoctorTest {
     void namesSeedsOnLoopbackAddressesOfANodeThatOthersReach() {
         OverlaySettings settings =
                 joining().with("banyan.security.insecure", true).with("banyan.control.advertised-host", "192.0.2.7");
-        onlyProblem(settings, "seeds").contains("the seed " + other.controlAddress(), "is on a loopback address");
+        onlyProblem(settings, "seeds").contains("the seed " + other.controlAddress(), "is a loopback address");
     }
 
     @Test

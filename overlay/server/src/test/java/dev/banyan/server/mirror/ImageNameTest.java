@@ -31,6 +31,6 @@ class ImageNameTest {
     void whatIsNoImageIsRefused(String text) {
         assertThatThrownBy(() -> ImageName.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("'" + text + "' names no image");
+                .hasMessageContaining("'" + text + "' is not a valid image name");
     }
 }

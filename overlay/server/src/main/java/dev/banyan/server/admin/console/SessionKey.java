@@ -5,9 +5,9 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Tells requests of the console's own page from those that others make with the operator's cookie. For a browser all ports of a host are one site:
- * a page of another server on this machine can send the cookie, and that server gets it. So the page also shows a key, which the browser keeps for
- * the node's port alone.
+ * Extracts the session key, which distinguishes the console's own requests from others that carry its cookie. Browsers
+ * treat all ports of a host as one site, so another local server can receive the cookie and its pages can send it. The
+ * key is kept in local storage, which is per port.
  */
 public final class SessionKey {
     /** A page cannot give a WebSocket headers, so it offers two subprotocols: this one and its key. */
@@ -17,7 +17,7 @@ public final class SessionKey {
 
     private SessionKey() {}
 
-    /** The key that the request shows; empty if it shows none, or comes from a page that this interface has not served. */
+    /** Returns the key; empty if the request has none or comes from another origin. */
     public static Optional<String> key(HttpRequest request) {
         if (!header(request, "Origin").map(origin -> isOwn(origin, request)).orElse(true)) {
             return Optional.empty();

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of members to one question.
+ * The responses to one query.
  *
- * @param answers texts by the names of the members; what is no UTF-8 is in base64
- * @param without names of members where nobody answers such questions, or the answer failed
- * @param silent names of members from which nothing came in time
- * @param failures by member, why the answer failed; these members are in {@code without} too. Omitted if there are none
- * @param error what went wrong: nothing else is there then
+ * @param answers responses by member; base64 if not UTF-8
+ * @param without members that have no responder for the topic, or whose responder failed
+ * @param silent members that did not respond in time
+ * @param failures the cause for each failed responder; omitted if there are none
+ * @param error why the query failed; all other fields are empty then
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AnswersReport(
@@ -41,7 +41,7 @@ public record AnswersReport(
         return new AnswersReport(texts, came.without(), came.silent(), result.failures(), null);
     }
 
-    public static AnswersReport error(String sentence) {
-        return new AnswersReport(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), sentence);
+    public static AnswersReport error(String message) {
+        return new AnswersReport(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), message);
     }
 }

@@ -1,10 +1,10 @@
 package dev.banyan.server.admin.json;
 
 /**
- * What opens the console once.
+ * A single-use login for the console.
  *
- * @param path address of the console on this interface, with the code behind {@code #}, where browsers keep it to themselves
- * @param validSeconds how long it can be used
- * @param readOnly whether that console changes nothing
+ * @param path the console's path with the code as its fragment, which browsers do not send
+ * @param validSeconds time until the code expires
+ * @param readOnly whether the session will be read-only
  */
 public record ConsoleCode(String path, long validSeconds, boolean readOnly) {}

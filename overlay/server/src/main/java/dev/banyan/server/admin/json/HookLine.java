@@ -5,18 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the hook of a member stands ({@code banyan.receive.hook}).
+ * The state of a member's hook ({@code banyan.receive.hook}).
  *
  * @param state RUNNING, WORKED or FAILED
- * @param exitCode of the program; null as long as it runs, and if it was ended or could not run
- * @param output its last lines; where there is no exit code the last one says why
+ * @param exitCode null while the hook runs, and if it was killed or could not start
+ * @param output its last lines; without an exit code, the last line gives the cause
  */
 public record HookLine(String state, @Nullable Integer exitCode, List<String> output) {
     public HookLine {
         output = List.copyOf(output);
     }
 
-    /** As the API tells it. */
     public static HookLine of(HookResult hook) {
         return new HookLine(
                 hook.state().name(),

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the node's group.
+ * A member of the group.
  *
- * @param address of its control channel
- * @param runsSeconds since its node was started, if the clocks of both machines are right
- * @param labels of its configuration, by name
- * @param rttMillis round trip between the node and this member; null if it is not known, and of the node itself
- * @param rttEstimated whether that is predicted from coordinates, not measured
- * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an older node
+ * @param address its control address
+ * @param runsSeconds its uptime; accurate only if the clocks of both machines agree
+ * @param rttMillis round-trip time from this node; null if unknown, and for this node itself
+ * @param rttEstimated whether that time is predicted from network coordinates, not measured
+ * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an
+ *     older node
  */
 public record MemberLine(
         String name,

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells whoever publishes through it; one of the fields is there.
+ * A message to a publishing client. Exactly one field is set.
  *
- * @param receipts of the next messages, in order
- * @param published the messages in all; the last report
- * @param error why nothing more is published; the last report
+ * @param receipts the next acknowledgements, in order
+ * @param published the total number of messages; ends the stream
+ * @param error why publishing failed; ends the stream
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishReport(
@@ -18,13 +18,13 @@ public record PublishReport(
         @Nullable Long published,
         @Nullable String error) {
     /**
-     * Says that a message has got as far as asked for.
+     * The acknowledgement of one message.
      *
-     * @param number of the message, from 1
+     * @param number starts at 1
      * @param ack ALL
-     * @param members that subscribe and have it
-     * @param departed members that were given up meanwhile
-     * @param rootChanged whether members may have been lost unnamed, with the former root of the tree
+     * @param members subscribing members that received it
+     * @param departed members that were dropped meanwhile
+     * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
      */
     public record OfMessage(long number, String ack, int members, List<Departed> departed, boolean rootChanged) {
         public OfMessage {
@@ -45,9 +45,9 @@ public record PublishReport(
     }
 
     /**
-     * A member that was given up.
+     * A member that was dropped before it acknowledged.
      *
-     * @param cause LEFT, STRUCK or DEMOTED
+     * @param cause LEFT, STRUCK (evicted) or DEMOTED
      */
     public record Departed(String member, String cause) {}
 
@@ -59,7 +59,7 @@ public record PublishReport(
         return new PublishReport(null, messages, null);
     }
 
-    public static PublishReport error(String sentence) {
-        return new PublishReport(null, null, sentence);
+    public static PublishReport error(String message) {
+        return new PublishReport(null, null, message);
     }
 }

@@ -1,10 +1,10 @@
 package dev.banyan.server.admin.json;
 
 /**
- * A question that the node is asked.
+ * A query for a responder.
  *
- * @param id to be given with the answer
- * @param question as text; what is no UTF-8 is in base64
+ * @param id identifies the query in the response
+ * @param question base64 if not UTF-8
  */
 public record QuestionLine(String id, String question) {
     public static QuestionLine of(String id, byte[] question) {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The versions of received directories at the members of a group.
+ * The versions of received directories on all members.
  *
- * @param versions by member and directory
- * @param silent names of members from which nothing came in time
- * @param members names of the members that answered, with or without versions
+ * @param versions sorted by member and directory
+ * @param silent members that did not respond in time
+ * @param members members that responded, with or without versions
  */
 public record ReleasesReport(List<Version> versions, List<String> silent, List<String> members) {
     public ReleasesReport {
@@ -22,18 +22,18 @@ public record ReleasesReport(List<Version> versions, List<String> silent, List<S
     }
 
     /**
-     * A version at a member.
+     * One version on one member.
      *
-     * @param name of the directory
-     * @param version 64 hexadecimal digits; the first few name it
-     * @param present whether the name stands for it
-     * @param before the version that it replaced; empty if it was the first
-     * @param transfer that brought it
-     * @param source node that sent it
-     * @param bytes of all files together
-     * @param names of files, directories and links in it
-     * @param owners whether files have the owners of the originals
-     * @param since when it came, of a former version when it was replaced, in UTC
+     * @param name the directory's name
+     * @param version 64 hexadecimal digits; a prefix identifies it
+     * @param present whether it is the current version
+     * @param before the version that it replaced; empty for the first
+     * @param transfer ID of the transfer that delivered it
+     * @param source the node that sent it
+     * @param bytes total size of its files
+     * @param names number of files, directories and links
+     * @param owners whether file owners were preserved
+     * @param since when it was committed or, for a previous version, replaced; ISO 8601 in UTC
      */
     public record Version(
             String member,

@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a node's configuration when the node read it again.
+ * The result of reloading the configuration.
  *
- * @param changed what holds from now on
- * @param needRestart what is not in use before the node starts again
- * @param certificate which was read again too; null if nothing is encrypted
+ * @param changed the changes that were applied
+ * @param needRestart the changes that take effect after a restart
+ * @param certificate the reloaded certificate; null without TLS
  */
 public record ReloadReport(
         List<Change> changed, List<Change> needRestart, NodeStatus.@Nullable Certificate certificate) {
@@ -19,11 +19,11 @@ public record ReloadReport(
     }
 
     /**
-     * A setting that is not as it was.
+     * A changed setting.
      *
      * @param setting its full key
-     * @param from what the node went by; null for no value
-     * @param to what the configuration says now; null for no value
+     * @param from the value that was in effect; null if unset
+     * @param to the new value; null if unset
      */
     public record Change(
             String setting, @Nullable String from, @Nullable String to) {}

@@ -5,25 +5,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a file is that this node sends, at all other members.
+ * The progress of a transfer, as its source sees it.
  *
- * @param id names the transfer: source/incarnation/number
- * @param fileName under which it arrives
- * @param fileBytes size of the file
- * @param members receivers known so far
- * @param verified receivers that have the whole file
- * @param failed receivers that failed, left or died
- * @param verifiedBytes bytes verified, over all receivers that are alive
- * @param bytesSent payload bytes that this node wrote to its links
- * @param seconds since the sending began; does not grow any more when {@code done}
- * @param done nothing will change any more
- * @param error why nothing could be sent at all; null unless the source itself failed
- * @param unfinished receivers that are still at it, the one with the least first; at most 20
- * @param missing when {@code done}: the receivers that do not have the file, by name
- * @param notes what else the sender must know, such as what of a directory is not sent; in sentences for people
- * @param hooks what became of the hooks of receivers that have the file; null if nobody runs one
- * @param rehearsal what would happen, when {@code done}; null if this is none
- * @param rollbackVersion ID of the version that the members roll back to; null unless this is a rollback
+ * @param id source/incarnation/number
+ * @param fileName the name under which recipients store it
+ * @param members recipients known so far
+ * @param verified recipients that have the complete file
+ * @param failed recipients that failed, left or crashed
+ * @param verifiedBytes summed over all live recipients
+ * @param bytesSent payload bytes that this node sent
+ * @param seconds elapsed time; stops when {@code done}
+ * @param done whether this report is final
+ * @param error null unless the source itself failed
+ * @param unfinished up to 20 recipients that are still receiving, slowest first
+ * @param missing once {@code done}: recipients that do not have the file, sorted by name
+ * @param notes warnings, such as entries of a directory that were skipped
+ * @param hooks null if no recipient runs a hook
+ * @param rehearsal the result of a dry run, once {@code done}; otherwise null
+ * @param rollbackVersion the target version of a rollback; otherwise null
  */
 public record SendReport(
         String id,
@@ -51,11 +50,11 @@ public record SendReport(
     }
 
     /**
-     * What would happen if it were sent.
+     * The result of a dry run.
      *
-     * @param seconds about how long it would take; null if this node has sent nothing yet that would tell
-     * @param lacking how much each receiver would have to get, by name
-     * @param older receivers that are too old to say that, or behind members that are
+     * @param seconds estimated duration; null without a limit or an earlier transfer to estimate from
+     * @param lacking the bytes that each recipient would need, sorted by name
+     * @param older recipients that cannot report this, because they or a relay run an older version
      */
     public record Rehearsal(@Nullable Double seconds, List<Lack> lacking, List<String> older) {
         public Rehearsal {
@@ -64,24 +63,23 @@ public record SendReport(
         }
     }
 
-    /** What a receiver would have to get. */
+    /** The bytes that a recipient would need. */
     public record Lack(String member, long bytes) {}
 
-    /** Receivers that have the file and run a hook for it. */
+    /** Returns the number of recipients that have the file and run a hook. */
     public int withHook() {
         return hooks == null ? 0 : hooks.running() + hooks.worked() + hooks.failed();
     }
 
-    /** Receivers where all is done that is to be done: they have the file, and their hook has worked if they run one. */
+    /** Returns the number of recipients that have the file and whose hook, if any, succeeded. */
     public int through() {
         return hooks == null ? verified : verified - hooks.running() - hooks.failed();
     }
 
     /**
-     * Receivers by what became of their hook.
+     * Recipients by the state of their hook.
      *
-     * @param running it has not ended
-     * @param failures when {@code done}: where it has not worked, by name
+     * @param failures once {@code done}: the hooks that did not succeed, sorted by member
      */
     public record Hooks(int running, int worked, int failed, List<HookFailure> failures) {
         public Hooks {
@@ -89,17 +87,17 @@ public record SendReport(
         }
     }
 
-    /** A receiver whose hook has not worked. */
+    /** A recipient whose hook did not succeed. */
     public record HookFailure(String member, HookLine hook) {}
 
-    /** A receiver that is still at it. */
+    /** A recipient that is still receiving. */
     public record Unfinished(String member, long verifiedBytes) {}
 
     /**
-     * A receiver that does not have the file.
+     * A recipient that did not receive the file.
      *
      * @param outcome FAILED, GONE, LEFT or CANCELLED
-     * @param detail why
+     * @param detail the cause
      */
     public record Missing(String member, String outcome, String detail) {}
 }

@@ -9,20 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of a subscription. Which fields are there depends on the type.
+ * A line of a subscription. Which fields are set depends on the type.
  *
- * @param type ready (all that is published from now on will come), message, gap (messages are missing), ended (a publisher says no more) or
- *     error (the last line)
- * @param publisher NODE#LIFE/NUMBER
- * @param number of the message, among those of its publisher
- * @param publishedAt by the clock of the publisher's machine, ISO-8601 in UTC
+ * @param type ready (every later message will be delivered), message, gap (messages are missing), ended (a publisher
+ *     closed or was lost) or error (the last line)
+ * @param publisher NODE#INCARNATION/NUMBER
+ * @param number the message's sequence number at its publisher
+ * @param publishedAt by the publisher's clock, ISO 8601 in UTC
  * @param value the message, if it is UTF-8
  * @param base64 the message, if it is not
- * @param headers those of the message as texts, if it has any
- * @param from number of the first message that is missing
- * @param to number of the last one
- * @param cause why: SLOW, RELEASED or NO_ROOM of a gap, CLOSED or LOST of an end
- * @param error what went wrong
+ * @param headers the message's headers as text, if it has any
+ * @param from number of the first missing message
+ * @param to number of the last missing message
+ * @param cause SLOW, RELEASED or NO_ROOM for a gap; CLOSED or LOST for an ended publisher
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TopicLine(
@@ -47,8 +46,8 @@ public record TopicLine(
         return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null);
     }
 
-    public static TopicLine error(String sentence) {
-        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, null, sentence);
+    public static TopicLine error(String message) {
+        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, null, message);
     }
 
     public static TopicLine of(Delivery<byte[]> delivery) {

@@ -4,10 +4,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transfer and what each member makes of it.
+ * A transfer and the progress of its recipients.
  *
- * @param transfer how it stands at the node that was asked
- * @param members at the node that sends the file: all receivers, by name; elsewhere only the node that was asked, as no other knows the rest
+ * @param transfer its state on this node
+ * @param members on the source, all recipients sorted by name; on any other node, only that node
  */
 public record TransferMembers(TransferReport transfer, List<Member> members) {
     public TransferMembers {
@@ -15,14 +15,13 @@ public record TransferMembers(TransferReport transfer, List<Member> members) {
     }
 
     /**
-     * One receiver.
+     * One recipient.
      *
-     * @param member its name
-     * @param state WAITING (it has said nothing yet), RECEIVING, VERIFIED (it has the whole file), FAILED, GONE (it died or was cut off), LEFT or
-     *     CANCELLED (the transfer was ended before it had the file)
-     * @param verifiedBytes bytes that it has, verified, as far as that is known
-     * @param detail why it does not get the file; empty if it has it or may still get it
-     * @param hook how its hook stands; null if it runs none for the file
+     * @param state WAITING (no report yet), RECEIVING, VERIFIED (complete), FAILED, GONE (crashed or unreachable), LEFT
+     *     or CANCELLED
+     * @param verifiedBytes as last reported
+     * @param detail why it did not receive the file; otherwise empty
+     * @param hook null if it runs no hook for this transfer
      */
     public record Member(
             String member,

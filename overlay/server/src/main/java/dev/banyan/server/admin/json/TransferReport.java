@@ -3,29 +3,26 @@ package dev.banyan.server.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transfer as it stands at one node.
+ * The state of a transfer on one node.
  *
- * @param id names the transfer: source/incarnation/number
- * @param source the node that sends the file
- * @param fileName under which it arrives
- * @param fileBytes size of the file; what is known of it as long as it is {@code growing}
- * @param verifiedBytes bytes that this node has, verified; what it had before a restart included
- * @param resumedBytes of those, the bytes that an earlier life of the node or an earlier transfer of the file left
+ * @param id source/incarnation/number
+ * @param fileName the name under which recipients store it
+ * @param fileBytes its size; while {@code growing}, the size known so far
+ * @param verifiedBytes bytes that this node has verified, including resumed ones
+ * @param resumedBytes bytes reused from an earlier incarnation or an earlier transfer
  * @param state SENDING, RECEIVING, COMPLETE, FAILED or ENDED
- * @param bytesReceived payload bytes that came over links since the node started, duplicates included
- * @param duplicateBytes payload bytes that came though this node had them
- * @param rejectedChunks chunks that came with a wrong digest and were fetched again
- * @param bytesSent payload bytes that this node wrote to links
- * @param limitBitsPerSecond what each node may send of it; 0 for no limit
- * @param links bulk links open
- * @param longestStallMillis longest time between two verified chunks, the wait for the first one not counted
- * @param detail why it failed or ended early; empty if it did not
- * @param outcome how it ended: COMPLETE (all have the file; at a receiver: this node has it), PARTIAL (some receivers do not have it), NOBODY (there
- *     were none), CANCELLED (it was ended before) or FAILED; null while that is open
- * @param receivers how far the receivers are, all together; null unless this node sends the file
- * @param directory whether it is a directory
- * @param growing whether the file is a stream whose end is not known at that node
- * @param rollback whether it switches a directory to a version that the members have, and carries no content
+ * @param bytesReceived payload bytes received since the node started, including duplicates
+ * @param duplicateBytes payload bytes received more than once
+ * @param rejectedChunks chunks that failed verification and were requested again
+ * @param bytesSent payload bytes that this node sent
+ * @param limitBitsPerSecond each node's send limit for this transfer; 0 for none
+ * @param links open bulk links
+ * @param longestStallMillis longest time between two verified chunks
+ * @param detail why it failed or was cancelled; otherwise empty
+ * @param outcome COMPLETE, PARTIAL, NOBODY, CANCELLED or FAILED; null while undecided
+ * @param receivers totals over all recipients; null unless this node is the source
+ * @param growing whether it is a stream whose length this node does not know yet
+ * @param rollback whether it is a rollback, which carries no content
  * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
  */
 public record TransferReport(
@@ -51,14 +48,13 @@ public record TransferReport(
         boolean rollback,
         @Nullable HookLine hook) {
     /**
-     * The receivers of a file, all together; those that came late are among them.
+     * Totals over all recipients, including those that joined late.
      *
-     * @param members how many there are
-     * @param verified those that have the whole file
-     * @param failed those that failed, left or died
-     * @param verifiedBytes bytes verified, over all receivers that are alive
-     * @param hooksRunning those of the verified whose hook has not ended
-     * @param hooksFailed those of the verified whose hook has failed
+     * @param verified recipients that have the complete file
+     * @param failed recipients that failed, left or crashed
+     * @param verifiedBytes summed over all live recipients
+     * @param hooksRunning verified recipients whose hook is still running
+     * @param hooksFailed verified recipients whose hook failed
      */
     public record Receivers(
             int members, int verified, int failed, long verifiedBytes, int hooksRunning, int hooksFailed) {}

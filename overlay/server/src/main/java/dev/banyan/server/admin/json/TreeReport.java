@@ -5,12 +5,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's tree as all its members describe it at about one moment.
+ * A group's tree, assembled from the reports of all members.
  *
- * @param group the group's name
- * @param root name of the root that the asked node follows; null before it follows any
- * @param nodes what each member said of itself; by depth, then by name
- * @param silent names of members that did not answer in time
+ * @param root the root that this node follows; null if it has none yet
+ * @param nodes sorted by depth, then by name
+ * @param silent members that did not respond in time
  * @param lost members that became unreachable in the last 24 hours without leaving, and have not returned
  */
 public record TreeReport(String group, @Nullable String root, List<Node> nodes, List<String> silent, List<Lost> lost) {
@@ -31,16 +30,15 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
     /**
      * One member.
      *
-     * @param name its name
-     * @param parent null at a root and while it looks for a parent
-     * @param children by name
-     * @param depth links between it and its root, 0 at the root; -1 while its chain of parents does not reach the root
-     * @param rttMillis round trip to the parent as measured; 0 without one
-     * @param attached whether it has heard the root's beacon lately
-     * @param coordinateErrorP50 relative error of the round trips that coordinates predicted of late, the median; null before the
-     *     first was compared with a measured one
-     * @param fanOut most children it takes
-     * @param links its tree neighbours, the parent first, then the children by name
+     * @param parent null on a root and on a member that is looking for a parent
+     * @param children sorted by name
+     * @param depth 0 on the root; -1 if its ancestors do not lead to a root
+     * @param rttMillis measured round-trip time to the parent; 0 without a parent
+     * @param attached whether it has received a recent root heartbeat
+     * @param coordinateErrorP50 median relative error of recently predicted round-trip times; null before the first
+     *     measurement
+     * @param fanOut maximum number of children
+     * @param links the parent, then the children by name
      */
     public record Node(
             String name,
@@ -59,9 +57,9 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
     }
 
     /**
-     * A tree neighbour and what went over all links with it (tree and bulk, headers included) since the node started.
+     * A tree neighbour and the traffic on all links to it since the node started, including headers.
      *
-     * @param role PARENT or CHILD: what the peer is to this node
+     * @param role the peer's role: PARENT or CHILD
      */
     public record Link(String peer, String role, double rttMillis, long bytesSent, long bytesReceived) {}
 }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells whoever hands it the content of a file; one of the fields is there.
+ * The result of an upload or a preload. Exactly one field is set.
  *
- * @param sent how the transfer stands that has begun with it
- * @param error why no member gets it
+ * @param sent the progress of the transfer that was started
+ * @param error why it failed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UploadReport(
@@ -16,7 +16,7 @@ public record UploadReport(
         return new UploadReport(report, null);
     }
 
-    public static UploadReport error(String sentence) {
-        return new UploadReport(null, sentence);
+    public static UploadReport error(String message) {
+        return new UploadReport(null, message);
     }
 }

@@ -7,14 +7,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has in a table, or that it has nothing there any more: then only its name is told.
+ * A member's value in a state table. For a removed value, only {@code member} is set.
  *
- * @param value as text, if it is UTF-8
+ * @param value the value, if it is UTF-8
  * @param base64 the value, if it is not
- * @param version grows with each value that the member writes there
- * @param written when it was, by the clock of the member's machine, ISO-8601 in UTC
- * @param alive whether it is a member of the group now
- * @param error what went wrong: the last line
+ * @param version increases with each write by the member
+ * @param written by the member's clock, ISO 8601 in UTC
+ * @param alive whether the member is currently in the group
+ * @param error why the stream failed; the last line
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ValueLine(
@@ -43,8 +43,8 @@ public record ValueLine(
                 .orElseGet(() -> new ValueLine(change.member(), null, null, null, null, null, null));
     }
 
-    public static ValueLine error(String sentence) {
-        return new ValueLine(null, null, null, null, null, null, sentence);
+    public static ValueLine error(String message) {
+        return new ValueLine(null, null, null, null, null, null, message);
     }
 
     /** Whether the member has a value. */
@@ -52,7 +52,7 @@ public record ValueLine(
         return version != null;
     }
 
-    /** The value as it is shown; empty if there is none. */
+    /** Returns the value as text or base64; empty if there is none. */
     public String shown() {
         if (value != null) {
             return value;

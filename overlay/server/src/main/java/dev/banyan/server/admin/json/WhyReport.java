@@ -3,9 +3,8 @@ package dev.banyan.server.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a member of the group has its place in the tree.
+ * Why a member has its position in the tree.
  *
- * @param change what gave it the place, or took it: an entry PARENT_CHANGED or ORPHANED of the member's own journal; null before it has had
- *     a place
+ * @param change its last PARENT_CHANGED or ORPHANED event; null if it has never been attached
  */
 public record WhyReport(String member, @Nullable JournalEntry change) {}

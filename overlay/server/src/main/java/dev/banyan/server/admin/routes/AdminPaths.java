@@ -1,17 +1,61 @@
 package dev.banyan.server.admin.routes;
 
-/** The paths of the admin interface as a refusal lists them for whoever has no manual at hand. */
-final class AdminPaths {
-    /** What the token of banyan.admin.read-token-file opens. */
-    static final String READING =
-            "/metrics, /v1/status, /v1/tree, /v1/topics, /v1/limits, /v1/journal, /v1/members, /v1/members/NAME/why, /v1/state,"
-                    + " /v1/state/TABLE and the same with /changes, /v1/transfers,"
-                    + " /v1/transfers/SOURCE/INCARNATION/NUMBER and the same with /members";
+import java.util.List;
 
-    static final String ALL =
-            "GET /health, /console, " + READING + ", /v1/topics/TOPIC/messages and /v1/topics/TOPIC/publish,"
-                    + " /v1/questions/TOPIC, and"
-                    + " POST /v1/send, /v1/console, /v1/state/TABLE and the same with /remove, /v1/questions/TOPIC, /v1/answers, /v1/fetch, /v1/preload, /v1/limits, /v1/reload, /v1/leave and /v1/transfers/SOURCE/INCARNATION/NUMBER/limit or /cancel";
+/** The requests of the admin API, as error messages list them. A test compares them with the routes and the manual. */
+final class AdminPaths {
+    private static final String TRANSFER = "/v1/transfers/SOURCE/INCARNATION/NUMBER";
+
+    /** GET, without a token. */
+    static final List<String> PUBLIC = List.of("/health", "/console");
+
+    /** GET, with either token. */
+    static final List<String> READ_ONLY = List.of(
+            "/metrics",
+            "/v1/status",
+            "/v1/tree",
+            "/v1/topics",
+            "/v1/limits",
+            "/v1/journal",
+            "/v1/members",
+            "/v1/members/NAME/why",
+            "/v1/releases",
+            "/v1/state",
+            "/v1/state/TABLE",
+            "/v1/state/TABLE/changes",
+            "/v1/transfers",
+            TRANSFER,
+            TRANSFER + "/members");
+
+    /** GET, with the admin token. */
+    static final List<String> STREAMS =
+            List.of("/v1/topics/TOPIC/messages", "/v1/topics/TOPIC/publish", "/v1/questions/TOPIC", "/v1/send");
+
+    /** POST. */
+    static final List<String> COMMANDS = List.of(
+            "/v1/send",
+            "/v1/releases/NAME/rollback",
+            "/v1/fetch",
+            "/v1/preload",
+            TRANSFER + "/limit",
+            TRANSFER + "/cancel",
+            "/v1/state/TABLE",
+            "/v1/state/TABLE/remove",
+            "/v1/questions/TOPIC",
+            "/v1/answers",
+            "/v1/console",
+            "/v1/limits",
+            "/v1/reload",
+            "/v1/leave");
 
     private AdminPaths() {}
+
+    static String readOnly() {
+        return String.join(", ", READ_ONLY);
+    }
+
+    static String all() {
+        return "GET " + String.join(", ", PUBLIC) + ", " + readOnly() + ", " + String.join(", ", STREAMS) + " and POST "
+                + String.join(", ", COMMANDS);
+    }
 }

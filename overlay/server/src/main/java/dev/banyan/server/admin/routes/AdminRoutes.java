@@ -34,7 +34,7 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 
-/** The paths of the admin interface, and who may ask for what. */
+/** Routes the requests of the admin API and checks their authorization. */
 final class AdminRoutes extends AllDirectives {
     private static final String LIMIT = "limit";
     private static final int LIMIT_DEFAULT = 100;
@@ -49,12 +49,12 @@ final class AdminRoutes extends AllDirectives {
     private final OpenStreams streams;
     private final TopicRoutes topics;
     private final SendRoutes sending;
-    private final DeferredResponses late;
+    private final DeferredResponses deferred;
     private final FetchRoutes fetching;
     private final StateRoutes state;
     private final QuestionRoutes questions;
     private final ConsoleRoutes console;
-    private final ErrorResponses refusals;
+    private final ErrorResponses errors;
 
     AdminRoutes(
             ActorSystem<?> system,
@@ -72,15 +72,15 @@ final class AdminRoutes extends AllDirectives {
         this.streams = new OpenStreams(system, settings);
         this.topics = new TopicRoutes(system, settings, backend, streams);
         this.sending = new SendRoutes(backend, streams);
-        this.late = new DeferredResponses(settings, streams);
-        this.fetching = new FetchRoutes(system, late, backend, streams);
+        this.deferred = new DeferredResponses(settings, streams);
+        this.fetching = new FetchRoutes(system, deferred, backend, streams);
         this.state = new StateRoutes(settings, backend, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.console = new ConsoleRoutes(sessions);
-        this.refusals = new ErrorResponses(settings);
+        this.errors = new ErrorResponses(settings);
     }
 
-    /** Answers every request, whatever happens meanwhile. */
+    /** Returns the complete route, which turns all rejections and exceptions into responses. */
     Route sealed() {
         Route guarded = extractRequest(request -> {
             peer(request).ifPresent(gate::requested);
@@ -88,12 +88,12 @@ final class AdminRoutes extends AllDirectives {
             if (hosts.allows(request.getUri().host()) || bearerScope(request).isPresent()) {
                 return concat(health(), console(), authorized(request));
             }
-            Route refused = complete(ErrorResponses.foreign(request));
+            Route refused = complete(ErrorResponses.foreignHost(request));
             return hosts.isOpenToNetwork() ? concat(health(), refused) : refused;
         });
         return withRequestTimeoutResponse(
-                request -> ErrorResponses.late(request, settings),
-                () -> guarded.seal(refusals.ofRejections(), refusals.ofExceptions()));
+                request -> ErrorResponses.timeout(request, settings),
+                () -> guarded.seal(errors.ofRejections(), errors.ofExceptions()));
     }
 
     /** The gate to which the routes report requests; a socket option for their server. */
@@ -101,52 +101,56 @@ final class AdminRoutes extends AllDirectives {
         return gate;
     }
 
-    /** As {@link OpenStreams#speakersGone}. */
-    CompletableFuture<Void> speakersGone() {
-        return streams.speakersGone();
+    /** As {@link OpenStreams#webSocketsClosed}. */
+    CompletableFuture<Void> webSocketsClosed() {
+        return streams.webSocketsClosed();
     }
 
     private Route health() {
         return path(
                 "health",
-                () -> get(() -> bare(() -> completeWithFuture(answer(
+                () -> get(() -> withoutParameters(() -> completeWithFuture(respond(
                         backend.health(),
                         health -> Responses.json(
                                 health.ok() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, health))))));
     }
 
-    /** Open to anybody: the files tell nothing of the node, and what opens a session is the code. */
+    /** Needs no token: the files reveal nothing about the node, and a session requires a login code. */
     private Route console() {
         return concat(
-                path("console", () -> get(() -> bare(console::page))),
+                path("console", () -> get(() -> withoutParameters(console::page))),
                 path(
                         segment("console").slash("session"),
-                        () -> concat(get(() -> bare(console::session)), post(() -> bare(() -> body(console::open))))),
+                        () -> concat(
+                                get(() -> withoutParameters(console::session)),
+                                post(() -> withoutParameters(() -> body(console::open))))),
                 path(
                         segment("console").slash("session").slash("end"),
-                        () -> post(() -> bare(() -> body(bytes -> {
+                        () -> post(() -> withoutParameters(() -> body(bytes -> {
                             RequestBody.empty(bytes);
                             return console.end();
                         })))),
-                path(segment("console").slash(segment()), name -> get(() -> bare(() -> console.file(name)))));
+                path(
+                        segment("console").slash(segment()),
+                        name -> get(() -> withoutParameters(() -> console.file(name)))));
     }
 
-    private Route consoleCode(Scope most) {
+    private Route consoleCode(Scope tokenScope) {
         return path(
                 segment("v1").slash("console"),
-                () -> post(() -> bare(() -> body(bytes -> console.newCode(most, bytes)))));
+                () -> post(() -> withoutParameters(() -> body(bytes -> console.newCode(tokenScope, bytes)))));
     }
 
     private Route reports() {
         return concat(
-                path(segment("v1").slash("status"), () -> get(() -> bare(() -> report(backend.status())))),
-                path("metrics", () -> get(() -> bare(() -> metrics(backend.status())))),
-                path(segment("v1").slash("limits"), () -> get(() -> bare(() -> limits(backend.limits())))),
-                path(segment("v1").slash("tree"), () -> get(() -> bare(() -> report(backend.tree())))),
+                path(segment("v1").slash("status"), () -> get(() -> withoutParameters(() -> report(backend.status())))),
+                path("metrics", () -> get(() -> withoutParameters(() -> metrics(backend.status())))),
+                path(segment("v1").slash("limits"), () -> get(() -> withoutParameters(() -> limits(backend.limits())))),
+                path(segment("v1").slash("tree"), () -> get(() -> withoutParameters(() -> report(backend.tree())))),
                 path(
                         segment("v1").slash("topics"),
-                        () -> get(() ->
-                                bare(() -> report(backend.topics().thenApply(topics -> Map.of("topics", topics)))))),
+                        () -> get(() -> withoutParameters(
+                                () -> report(backend.topics().thenApply(topics -> Map.of("topics", topics)))))),
                 path(
                         segment("v1").slash("journal"),
                         () -> get(() -> parameters(
@@ -158,13 +162,13 @@ final class AdminRoutes extends AllDirectives {
         return concat(
                 path(
                         segment("v1").slash("transfers"),
-                        () -> get(() -> bare(() -> list("transfers", backend.transfers())))),
+                        () -> get(() -> withoutParameters(() -> list("transfers", backend.transfers())))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)),
-                        parts -> get(() -> bare(() -> transfer(TransferPath.id(parts), backend::sent)))),
+                        parts -> get(() -> withoutParameters(() -> transfer(TransferPath.id(parts), backend::sent)))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("members"),
-                        parts -> get(() -> bare(() -> members(TransferPath.id(parts))))));
+                        parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))));
     }
 
     private Route values() {
@@ -176,33 +180,35 @@ final class AdminRoutes extends AllDirectives {
                                 values -> report(backend.releases(Optional.ofNullable(values.get(SendRoutes.NAME))
                                                 .map(names -> names.get(0)))
                                         .thenApply(ReleasesReport::of))))),
-                path(segment("v1").slash("members"), () -> get(() -> bare(state::members))),
+                path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
                 path(
                         segment("v1").slash("members").slash(segment()).slash("why"),
-                        member -> get(() -> bare(() -> why(member)))),
-                path(segment("v1").slash("state"), () -> get(() -> bare(state::tables))),
+                        member -> get(() -> withoutParameters(() -> why(member)))),
+                path(segment("v1").slash("state"), () -> get(() -> withoutParameters(state::tables))),
                 path(
                         segment("v1").slash("state").slash(segment()),
-                        table -> get(() -> bare(() -> state.values(table)))),
+                        table -> get(() -> withoutParameters(() -> state.values(table)))),
                 path(
                         segment("v1").slash("state").slash(segment()).slash("changes"),
-                        table -> get(() -> bare(() -> state.changes(table)))));
+                        table -> get(() -> withoutParameters(() -> state.changes(table)))));
     }
 
-    private Route writing() {
+    private Route stateAndQueries() {
         return concat(
                 path(
                         segment("v1").slash("questions").slash(segment()),
                         topic -> concat(
-                                get(() -> bare(() -> questions.questions(topic))),
-                                post(() -> bare(() -> body(bytes -> questions.ask(topic, bytes)))))),
-                path(segment("v1").slash("answers"), () -> post(() -> bare(() -> body(questions::answer)))),
+                                get(() -> withoutParameters(() -> questions.questions(topic))),
+                                post(() -> withoutParameters(() -> body(bytes -> questions.ask(topic, bytes)))))),
+                path(
+                        segment("v1").slash("answers"),
+                        () -> post(() -> withoutParameters(() -> body(questions::answer)))),
                 path(
                         segment("v1").slash("state").slash(segment()),
-                        table -> post(() -> bare(() -> body(bytes -> state.put(table, bytes))))),
+                        table -> post(() -> withoutParameters(() -> body(bytes -> state.put(table, bytes))))),
                 path(
                         segment("v1").slash("state").slash(segment()).slash("remove"),
-                        table -> post(() -> bare(() -> body(bytes -> state.remove(table, bytes))))));
+                        table -> post(() -> withoutParameters(() -> body(bytes -> state.remove(table, bytes))))));
     }
 
     private Route topics() {
@@ -219,55 +225,59 @@ final class AdminRoutes extends AllDirectives {
                                 values -> topics.publish(topic, values)))));
     }
 
-    private Route orders() {
+    private Route commands() {
         return concat(
                 path(
                         segment("v1").slash("send"),
                         () -> concat(
-                                post(() -> bare(() -> body(bytes -> send(RequestBody.order(bytes))))),
+                                post(() -> withoutParameters(() -> body(bytes -> send(RequestBody.send(bytes))))),
                                 get(() -> parameters(
                                         List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestBody.WHERE),
                                         sending::content)))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),
-                        name -> post(() -> bare(() -> body(bytes -> rollback(name, RequestBody.rollback(bytes)))))),
+                        name -> post(() ->
+                                withoutParameters(() -> body(bytes -> rollback(name, RequestBody.rollback(bytes)))))),
                 path(
                         segment("v1").slash("fetch"),
-                        () -> post(() -> bare(() -> body(bytes -> fetching.content(RequestBody.fetchOrder(bytes)))))),
+                        () -> post(() ->
+                                withoutParameters(() -> body(bytes -> fetching.content(RequestBody.fetch(bytes)))))),
                 path(
                         segment("v1").slash("preload"),
-                        () -> post(() -> bare(() -> body(bytes -> fetching.preload(RequestBody.preloadOrder(bytes)))))),
+                        () -> post(() ->
+                                withoutParameters(() -> body(bytes -> fetching.preload(RequestBody.preload(bytes)))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash(LIMIT),
-                        parts -> post(() -> bare(() -> body(bytes ->
+                        parts -> post(() -> withoutParameters(() -> body(bytes ->
                                 transfer(TransferPath.id(parts), id -> backend.limit(id, RequestBody.limit(bytes))))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("cancel"),
-                        parts -> post(() -> bare(() -> body(bytes -> cancel(TransferPath.id(parts), bytes))))),
+                        parts -> post(() ->
+                                withoutParameters(() -> body(bytes -> cancel(TransferPath.id(parts), bytes))))),
                 path(
                         segment("v1").slash("limits"),
-                        () -> post(() ->
-                                bare(() -> body(bytes -> limits(backend.limits(RequestBody.limitsChange(bytes))))))),
-                path(segment("v1").slash("reload"), () -> post(() -> bare(() -> body(this::reload)))),
-                path(segment("v1").slash("leave"), () -> post(() -> bare(() -> body(this::leave)))));
+                        () -> post(() -> withoutParameters(
+                                () -> body(bytes -> limits(backend.limits(RequestBody.limitsChange(bytes))))))),
+                path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
+                path(segment("v1").slash("leave"), () -> post(() -> withoutParameters(() -> body(this::leave)))));
     }
 
-    /** All names of a directory are read first, which takes a while if there are many. */
-    private Route send(RequestBody.SendOrder order) {
-        if (!Files.isDirectory(order.file())) {
-            return complete(
-                    Responses.json(StatusCodes.ACCEPTED, backend.send(order.file(), order.name(), order.options())));
+    /** Scanning a large directory takes a while, so it runs on the blocking dispatcher and the response is deferred. */
+    private Route send(RequestBody.SendRequest request) {
+        if (!Files.isDirectory(request.file())) {
+            return complete(Responses.json(
+                    StatusCodes.ACCEPTED, backend.send(request.file(), request.name(), request.options())));
         }
-        return streams.ifRoom(() -> withoutRequestTimeout(() -> completeWithFuture(late.of(
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
                 CompletableFuture.supplyAsync(
-                        () -> backend.send(order.file(), order.name(), order.options()),
+                        () -> backend.send(request.file(), request.name(), request.options()),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
-                ErrorResponses::unanswered))));
+                ErrorResponses::ofFailure))));
     }
 
-    private Route rollback(String name, RequestBody.RollbackOrder order) {
-        return completeWithFuture(answer(
-                backend.rollback(name, order.version(), order.options()),
+    private Route rollback(String name, RequestBody.RollbackRequest request) {
+        return completeWithFuture(respond(
+                backend.rollback(name, request.version(), request.options()),
                 begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
     }
 
@@ -281,12 +291,14 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route transfer(String id, Function<String, Optional<SendReport>> report) {
-        return complete(report.apply(id)
-                .map(found -> Responses.json(StatusCodes.OK, found))
-                .orElseGet(() -> Responses.error(
-                        StatusCodes.NOT_FOUND,
-                        "this node began no transfer " + id
-                                + ", or does not remember it; GET /v1/transfers lists those it knows")));
+        return complete(
+                report.apply(id)
+                        .map(found -> Responses.json(StatusCodes.OK, found))
+                        .orElseGet(
+                                () -> Responses.error(
+                                        StatusCodes.NOT_FOUND,
+                                        "transfer " + id
+                                                + " was not started on this node, or has expired; GET /v1/transfers lists the known transfers")));
     }
 
     private Route members(String id) {
@@ -294,7 +306,7 @@ final class AdminRoutes extends AllDirectives {
                 .map(found -> Responses.json(StatusCodes.OK, found))
                 .orElseGet(() -> Responses.error(
                         StatusCodes.NOT_FOUND,
-                        "this node knows no transfer " + id + "; GET /v1/transfers lists those it knows")));
+                        "unknown transfer " + id + "; GET /v1/transfers lists the known transfers")));
     }
 
     private Route reload(byte[] body) {
@@ -307,8 +319,8 @@ final class AdminRoutes extends AllDirectives {
                 .map(this::report)
                 .orElseGet(() -> complete(Responses.error(
                         StatusCodes.NOT_FOUND,
-                        "this node's group has no member " + BadRequestException.quoted(member)
-                                + " that it knows; 'banyan members' or GET /v1/members lists them")));
+                        "unknown member " + BadRequestException.quoted(member)
+                                + "; 'banyan members' or GET /v1/members lists the members")));
     }
 
     private Route leave(byte[] body) {
@@ -322,11 +334,11 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route report(CompletionStage<?> report) {
-        return completeWithFuture(answer(report, value -> Responses.json(StatusCodes.OK, value)));
+        return completeWithFuture(respond(report, value -> Responses.json(StatusCodes.OK, value)));
     }
 
     private Route metrics(CompletionStage<NodeStatus> status) {
-        return completeWithFuture(answer(
+        return completeWithFuture(respond(
                 status,
                 value -> Responses.of(StatusCodes.OK, PrometheusMetrics.CONTENT_TYPE, PrometheusMetrics.of(value))));
     }
@@ -345,19 +357,19 @@ final class AdminRoutes extends AllDirectives {
         return limit;
     }
 
-    private <T> CompletionStage<HttpResponse> answer(CompletionStage<T> stage, Function<T, HttpResponse> form) {
+    private <T> CompletionStage<HttpResponse> respond(CompletionStage<T> stage, Function<T, HttpResponse> form) {
         return stage.handleAsync(
-                (value, failure) -> failure == null ? form.apply(value) : ErrorResponses.unanswered(failure),
+                (value, failure) -> failure == null ? form.apply(value) : ErrorResponses.ofFailure(failure),
                 system.executionContext());
     }
 
     private Route authorized(HttpRequest request) {
         if (request.getHeader(Authorization.class).isEmpty()) {
-            return console.authorized(scope -> pathsOf(scope, request), () -> complete(ErrorResponses.unknown()));
+            return console.authorized(scope -> pathsOf(scope, request), () -> complete(ErrorResponses.unauthorized()));
         }
         return bearerScope(request)
                 .map(scope -> concat(consoleCode(scope), pathsOf(scope, request)))
-                .orElseGet(() -> complete(ErrorResponses.unknown()));
+                .orElseGet(() -> complete(ErrorResponses.unauthorized()));
     }
 
     /** Returns the scope of the bearer token in the request; empty if it has no valid one. */
@@ -366,17 +378,17 @@ final class AdminRoutes extends AllDirectives {
                 .map(Authorization::credentials)
                 .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
                 .map(HttpCredentials::token)
-                .flatMap(shown -> token.matches(shown)
+                .flatMap(presented -> token.matches(presented)
                         ? Optional.of(Scope.ALL)
                         : settings.readToken()
-                                .filter(read -> read.matches(shown))
+                                .filter(read -> read.matches(presented))
                                 .map(read -> Scope.READING));
     }
 
     private Route pathsOf(Scope scope, HttpRequest request) {
         peer(request).ifPresent(gate::authenticated);
         return scope == Scope.ALL
-                ? concat(reports(), transfers(), values(), topics(), writing(), orders())
+                ? concat(reports(), transfers(), values(), topics(), stateAndQueries(), commands())
                 : concat(reports(), transfers(), values(), complete(ErrorResponses.readOnly()));
     }
 
@@ -385,24 +397,24 @@ final class AdminRoutes extends AllDirectives {
                 .flatMap(remote -> remote.getAddress().map(host -> new InetSocketAddress(host, remote.getPort())));
     }
 
-    /** Whole and in memory: Pekko ends an entity that is longer than the limit of {@link HttpSettings}. */
+    /** Reads the body into memory. Pekko enforces the size limit of {@link HttpSettings}. */
     private Route body(Function<byte[], Route> inner) {
         return extractRequestEntity(entity -> onSuccess(
                 entity.toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system),
                 strict -> inner.apply(strict.getData().toArray())));
     }
 
-    private Route bare(Supplier<Route> inner) {
+    private Route withoutParameters(Supplier<Route> inner) {
         return parameters(List.of(), none -> inner.get());
     }
 
-    /** Refuses parameters that are not known or come twice, so that a misspelt one is not ignored. */
+    /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
     private Route parameters(List<String> known, Function<Map<String, List<String>>, Route> inner) {
         return parameterMultiMap(given -> {
             given.forEach((name, values) -> {
                 if (!known.contains(name)) {
                     throw new BadRequestException("unknown parameter " + BadRequestException.quoted(name)
-                            + (known.isEmpty() ? "; this path takes none" : "; this path takes " + known));
+                            + (known.isEmpty() ? "; this path accepts no parameters" : "; this path accepts " + known));
                 }
                 if (values.size() > 1) {
                     throw new BadRequestException("the parameter '" + name + "' is given " + values.size() + " times");

@@ -23,9 +23,9 @@ import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.jspecify.annotations.Nullable;
 
-/** The admin interface of a node while it listens. Runs on the threads of its ActorSystem. */
+/** The HTTP server of the admin API. Runs on the threads of its ActorSystem. */
 public final class AdminServer {
-    private static final Duration LAST_WORDS_TIME = Duration.ofSeconds(1);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
     private final ServerBinding binding;
     private final AdminRoutes routes;
@@ -35,28 +35,28 @@ public final class AdminServer {
         this.routes = routes;
     }
 
-    /** When the system ends in good order, what was said last on connections is still read by whoever is there. */
-    private AdminServer endingWith(ActorSystem<?> system) {
+    /** On a graceful shutdown, gives clients time to read the last messages. */
+    private AdminServer stoppedWith(ActorSystem<?> system) {
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
                         "banyan-admin-" + address().getPort(),
-                        () -> stop(LAST_WORDS_TIME));
+                        () -> stop(SHUTDOWN_GRACE));
         return this;
     }
 
     /**
-     * Binds the port and answers from then on. Fails with an {@link OverlayException} if the port cannot be bound.
+     * Binds the port and starts serving. The stage fails with an {@link OverlayException} if the port cannot be bound.
      *
-     * @param system runs the server; when it ends, so does the server
-     * @param backend answers; its stages may take as long as {@code banyan.admin.request-timeout}
+     * @param system runs the server, which stops with it
+     * @param backend its stages must complete within {@code banyan.admin.request-timeout}
      */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system, AdminSettings settings, AdminToken token, AdminBackend backend) {
         return start(system, settings, token, new ConsoleSessions(), backend);
     }
 
-    /** The same with sessions of the console that go on from a former server of the node. */
+    /** Starts a server that continues the console sessions of a previous server of the node. */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system,
             AdminSettings settings,
@@ -76,15 +76,15 @@ public final class AdminServer {
                 .withSettings(
                         HttpSettings.of(settings, system.settings().config()).withSocketOptions(List.of(routes.gate())))
                 .bind(routes.sealed())
-                .thenApply(binding -> new AdminServer(binding, routes).endingWith(system))
+                .thenApply(binding -> new AdminServer(binding, routes).stoppedWith(system))
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(
                         cannotListen(settings, ClassUtil.getRootCause(failure).getMessage(), failure)));
     }
 
     /**
-     * Tries the port, so that what cannot listen fails before anything else has started.
+     * Checks that the port can be bound, so that a conflict is reported before anything else starts.
      *
-     * @throws OverlayException if it cannot listen there now
+     * @throws OverlayException if the port cannot be bound
      */
     public static void requireFreePort(AdminSettings settings) {
         try (ServerSocket probe = new ServerSocket()) {
@@ -96,27 +96,28 @@ public final class AdminServer {
 
     private static OverlayException cannotListen(AdminSettings settings, @Nullable String why, Throwable cause) {
         return new OverlayException(
-                "the admin interface cannot listen on " + settings.host() + ":" + settings.port()
-                        + " (banyan.admin.host, banyan.admin.port): " + why + "; another process may use the port, or"
-                        + " the address is not of this machine; choose another one, or port 0 for any free one",
+                "the admin API cannot listen on " + settings.host() + ":" + settings.port()
+                        + " (banyan.admin.host, banyan.admin.port): " + why
+                        + "; check that the port is free and the address belongs to this machine,"
+                        + " or set port 0 for any free port",
                 cause);
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return binding.localAddress();
     }
 
     /**
-     * Gives the port back and lets requests that are under way end, and who publishes or hands over content read why no more is taken; done when
-     * all connections are closed. A second call does nothing more.
+     * Releases the port, lets running requests finish, and lets WebSocket clients read their final message. Completes
+     * when all connections are closed. Idempotent.
      *
-     * @param atMost after this time requests are cut off; connections of those end with the system
+     * @param timeout after this time requests are aborted; their connections close with the ActorSystem
      */
-    public CompletionStage<Done> stop(Duration atMost) {
+    public CompletionStage<Done> stop(Duration timeout) {
         // Pekko HTTP does not wait for connections that have become WebSockets.
-        CompletableFuture<Void> speakersGone =
-                routes.speakersGone().completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS);
-        return binding.terminate(atMost).thenCombine(speakersGone, (terminated, gone) -> Done.getInstance());
+        CompletableFuture<Void> webSocketsClosed =
+                routes.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return binding.terminate(timeout).thenCombine(webSocketsClosed, (terminated, gone) -> Done.getInstance());
     }
 }

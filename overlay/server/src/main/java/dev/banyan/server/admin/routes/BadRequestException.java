@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.routes;
 
-/** A request that says what it must not; the message is the answer's sentence. */
+/** An invalid request. Its message is returned to the client with status 400. */
 final class BadRequestException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int QUOTED_CHARS = 100;
@@ -9,7 +9,7 @@ final class BadRequestException extends RuntimeException {
         super(message);
     }
 
-    /** A value as it may stand in a message. */
+    /** Quotes and truncates a value for an error message. */
     static String quoted(String value) {
         return "'" + (value.length() <= QUOTED_CHARS ? value : value.substring(0, QUOTED_CHARS) + "...") + "'";
     }

@@ -6,6 +6,7 @@ import dev.banyan.server.admin.console.ConsoleSessions.Proof;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,34 +19,34 @@ import org.apache.pekko.http.javadsl.model.headers.SetCookie;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The console over HTTP: its page, the codes that open it, and the cookie and key that then stand for a token. */
+/** Serves the console's files, login codes and sessions. */
 final class ConsoleRoutes extends AllDirectives {
     private static final String READ_ONLY = "readOnly";
 
     private final ConsoleFiles files = new ConsoleFiles();
     private final ConsoleSessions sessions;
 
-    /** The node answers the page with this when a session begins. */
-    record Begun(boolean readOnly, String key) {}
+    /** The response to a successful login. */
+    record SessionStarted(boolean readOnly, String key) {}
 
     ConsoleRoutes(ConsoleSessions sessions) {
         this.sessions = sessions;
     }
 
     Route page() {
-        return files.lacksLibraries() ? complete(incomplete()) : files.file("index.html");
+        return files.lacksLibraries() ? complete(librariesMissing()) : files.file("index.html");
     }
 
     Route file(String name) {
         return files.file(name);
     }
 
-    /** Makes a code for whoever has shown a token. @param most what the token opens */
-    Route newCode(Scope most, byte[] body) {
-        Scope scope = RequestBody.readOnly(body) ? Scope.READING : most;
+    /** Creates a login code with at most the rights of the token that requested it. */
+    Route newCode(Scope tokenScope, byte[] body) {
+        Scope scope = RequestBody.readOnly(body) ? Scope.READING : tokenScope;
         return complete(
                 files.lacksLibraries()
-                        ? incomplete()
+                        ? librariesMissing()
                         : Responses.json(
                                 StatusCodes.OK,
                                 new ConsoleCode(
@@ -54,15 +55,14 @@ final class ConsoleRoutes extends AllDirectives {
                                         scope == Scope.READING)));
     }
 
-    /** Begins a session with a code. */
+    /** Exchanges a login code for a session. */
     Route open(byte[] body) {
         Optional<ConsoleSessions.Opened> opened = sessions.open(RequestBody.code(body));
         if (opened.isEmpty()) {
             return complete(Responses.error(
                     StatusCodes.UNAUTHORIZED,
-                    "this address was used already, or is older than "
-                            + ConsoleSessions.CODE_LIFETIME.toMinutes()
-                            + " minutes; 'banyan console' prints a new one"));
+                    "this login URL was already used or is older than " + Durations.text(ConsoleSessions.CODE_LIFETIME)
+                            + "; run 'banyan console' for a new one"));
         }
         Proof proof = opened.get().proof();
         HttpCookie cookie = HttpCookie.create(sessions.cookieName(), proof.cookie())
@@ -70,32 +70,28 @@ final class ConsoleRoutes extends AllDirectives {
                 .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
                 .withHttpOnly(true)
                 .withSameSite(SameSite.Strict);
-        Begun begun = new Begun(opened.get().scope() == Scope.READING, proof.key());
-        return complete(Responses.json(StatusCodes.OK, begun).addHeader(SetCookie.create(cookie)));
+        SessionStarted started = new SessionStarted(opened.get().scope() == Scope.READING, proof.key());
+        return complete(Responses.json(StatusCodes.OK, started).addHeader(SetCookie.create(cookie)));
     }
 
-    /** Tells the page whether there is a session, and for what. */
+    /** Reports whether the session is valid, and whether it is read-only. */
     Route session() {
-        return authorized(scope -> complete(about(scope)), () -> complete(ErrorResponses.unknown()));
+        return authorized(scope -> complete(about(scope)), () -> complete(ErrorResponses.unauthorized()));
     }
 
     /** Ends the session of the request. */
     Route end() {
         return authorized(
-                scope -> proof(shown -> {
-                    shown.ifPresent(sessions::end);
+                scope -> proof(presented -> {
+                    presented.ifPresent(sessions::end);
                     return complete(Responses.json(StatusCodes.OK, Map.of()));
                 }),
-                () -> complete(ErrorResponses.unknown()));
+                () -> complete(ErrorResponses.unauthorized()));
     }
 
-    /**
-     * For requests of the console's own page that have cookie and key of a session.
-     *
-     * @param known gets what the session may do
-     */
+    /** Calls {@code known} with the session's scope if the request has a valid cookie and key, else {@code unknown}. */
     Route authorized(Function<Scope, Route> known, Supplier<Route> unknown) {
-        return proof(shown -> shown.flatMap(sessions::scope).map(known).orElseGet(unknown));
+        return proof(presented -> presented.flatMap(sessions::scope).map(known).orElseGet(unknown));
     }
 
     private Route proof(Function<Optional<Proof>, Route> inner) {
@@ -109,10 +105,10 @@ final class ConsoleRoutes extends AllDirectives {
         return Responses.json(StatusCodes.OK, Map.of(READ_ONLY, scope == Scope.READING));
     }
 
-    private static HttpResponse incomplete() {
+    private static HttpResponse librariesMissing() {
         return Responses.error(
                 StatusCodes.NOT_FOUND,
-                "the console lacks its libraries; add org.webjars.npm:d3-hierarchy and org.webjars.npm:uplot to the node's class"
+                "the console's libraries are missing; add org.webjars.npm:d3-hierarchy and org.webjars.npm:uplot to the node's class"
                         + " path");
     }
 }

@@ -14,39 +14,40 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Answers to orders that may take long to begin. Until there is something to say, empty lines keep the connection open. */
+/** Responds to requests whose result can take long. Empty lines keep the connection open until the result is known. */
 final class DeferredResponses {
-    /** Longest time until something is said. A client takes a node that says nothing for dead. */
-    private static final Duration LINE_EVERY_MOST = Duration.ofSeconds(5);
+    /** Clients time out on a node that sends nothing for much longer. */
+    private static final Duration KEEP_ALIVE_MAX = Duration.ofSeconds(5);
 
     private final OpenStreams streams;
-    private final Duration lineEvery;
+    private final Duration keepAliveInterval;
 
     DeferredResponses(AdminSettings settings, OpenStreams streams) {
         this.streams = streams;
         Duration keepAlive = HttpSettings.keepAlive(settings);
-        this.lineEvery = keepAlive.compareTo(LINE_EVERY_MOST) < 0 ? keepAlive : LINE_EVERY_MOST;
+        this.keepAliveInterval = keepAlive.compareTo(KEEP_ALIVE_MAX) < 0 ? keepAlive : KEEP_ALIVE_MAX;
     }
 
     /**
-     * The answer, if it comes soon; else one that begins with empty lines, and may end with an error.
+     * Returns an ordinary response if the result arrives soon. Otherwise the response has status 202, starts with empty
+     * lines and ends with the result or an error.
      *
-     * @param refused the answer to a failure that comes soon
+     * @param errorResponse maps an early failure to a response
      */
-    CompletionStage<HttpResponse> of(CompletionStage<?> report, Function<Throwable, HttpResponse> refused) {
+    CompletionStage<HttpResponse> of(CompletionStage<?> report, Function<Throwable, HttpResponse> errorResponse) {
         return report.toCompletableFuture()
-                .thenApply(told -> Responses.json(StatusCodes.ACCEPTED, told))
-                .exceptionally(refused)
-                .completeOnTimeout(later(report), lineEvery.toMillis(), TimeUnit.MILLISECONDS);
+                .thenApply(value -> Responses.json(StatusCodes.ACCEPTED, value))
+                .exceptionally(errorResponse)
+                .completeOnTimeout(deferred(report), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private HttpResponse later(CompletionStage<?> report) {
+    private HttpResponse deferred(CompletionStage<?> report) {
         CompletableFuture<ByteString> bytes =
                 report.toCompletableFuture().thenApply(Responses::bytes).thenApply(ByteString::fromArray);
         Source<ByteString, ?> body = Source.completionStage(bytes)
                 .recover(OpenStreams.failed(
-                        sentence -> ByteString.fromArray(Responses.bytes(UploadReport.error(sentence)))))
-                .keepAlive(lineEvery, () -> ByteString.fromString("\n"))
+                        message -> ByteString.fromArray(Responses.bytes(UploadReport.error(message)))))
+                .keepAlive(keepAliveInterval, () -> ByteString.fromString("\n"))
                 .watchTermination(streams::counted);
         return HttpResponse.create()
                 .withStatus(StatusCodes.ACCEPTED)

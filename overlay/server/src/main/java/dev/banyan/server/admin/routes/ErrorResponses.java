@@ -18,7 +18,7 @@ import org.apache.pekko.http.scaladsl.model.ExceptionWithErrorInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is said when a request does not get what it asks for: a status and one sentence. */
+/** The error responses of the admin API: a status and a one-line message. */
 final class ErrorResponses extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
@@ -28,53 +28,53 @@ final class ErrorResponses extends AllDirectives {
         this.settings = settings;
     }
 
-    static HttpResponse foreign(HttpRequest request) {
+    static HttpResponse foreignHost(HttpRequest request) {
         return Responses.error(
                 StatusCodes.FORBIDDEN,
-                "the request is addressed to "
-                        + BadRequestException.quoted(request.getUri().host().address())
-                        + "; without a token only localhost, a loopback address and banyan.admin.host are answered: use the address, or send the token");
+                "host " + BadRequestException.quoted(request.getUri().host().address())
+                        + " is not allowed without a token; use localhost, a loopback address or banyan.admin.host,"
+                        + " or send the token");
     }
 
-    static HttpResponse unknown() {
+    static HttpResponse unauthorized() {
         return Responses.error(
                         StatusCodes.UNAUTHORIZED,
-                        "the request does not show this node's token; send the header 'Authorization: Bearer TOKEN' with the"
-                                + " line in " + AdminFiles.TOKEN + " of the node's state directory")
+                        "missing or invalid token; send the header 'Authorization: Bearer TOKEN' with the content of "
+                                + AdminFiles.TOKEN + " in the node's state directory")
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
 
-    /** For the token of the operator's, where the request does more than read. */
+    /** For a request that the read-only token does not allow. */
     static HttpResponse readOnly() {
         return Responses.error(
                 StatusCodes.FORBIDDEN,
-                "the token of banyan.admin.read-token-file opens only GET of " + AdminPaths.READING
-                        + "; for all else use the one in " + AdminFiles.TOKEN + " of the node's state directory");
+                "the read-only token (banyan.admin.read-token-file) allows only GET " + AdminPaths.readOnly()
+                        + "; for other requests, use " + AdminFiles.TOKEN + " in the node's state directory");
     }
 
-    static HttpResponse late(HttpRequest request, AdminSettings settings) {
+    static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
         LOG.warn(
-                "{} {} was not answered within {}",
+                "{} {} timed out after {}",
                 request.method().value(),
                 request.getUri().path(),
                 Durations.text(settings.requestTimeout()));
         return Responses.error(
                 StatusCodes.SERVICE_UNAVAILABLE,
-                "the node did not answer within " + settings.requestTimeout().toMillis()
-                        + " ms (banyan.admin.request-timeout); look at its log, or try again");
+                "the request timed out after " + Durations.text(settings.requestTimeout())
+                        + " (banyan.admin.request-timeout); check the node's log, or retry");
     }
 
-    static HttpResponse unanswered(Throwable failure) {
+    static HttpResponse ofFailure(Throwable failure) {
         Throwable cause = cause(failure);
-        if (cause instanceof OverlayException refused) {
-            return impossible(refused);
+        if (cause instanceof OverlayException rejection) {
+            return conflict(rejection);
         }
-        LOG.warn("an admin request could not be answered", cause);
+        LOG.warn("an admin request could not be completed", cause);
         return Responses.error(
-                StatusCodes.SERVICE_UNAVAILABLE, "the node could not answer; its log says why; try again later");
+                StatusCodes.SERVICE_UNAVAILABLE, "the request failed; check the node's log, or retry later");
     }
 
-    /** What a stage failed of. */
+    /** Unwraps a {@link CompletionException}. */
     static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
@@ -82,49 +82,47 @@ final class ErrorResponses extends AllDirectives {
     private HttpResponse tooLong() {
         return Responses.error(
                 StatusCodes.PAYLOAD_TOO_LARGE,
-                "the body is longer than " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
+                "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
     }
 
-    private static HttpResponse impossible(OverlayException refused) {
-        return Responses.error(StatusCodes.CONFLICT, String.valueOf(refused.getMessage()));
+    private static HttpResponse conflict(OverlayException rejection) {
+        return Responses.error(StatusCodes.CONFLICT, String.valueOf(rejection.getMessage()));
     }
 
-    /** For requests that no path takes. */
+    /** Handles requests that match no route. */
     RejectionHandler ofRejections() {
         return RejectionHandler.newBuilder()
                 .handleNotFound(extractUri(uri -> complete(Responses.error(
                         StatusCodes.NOT_FOUND,
-                        "there is no path " + BadRequestException.quoted(uri.path()) + "; there are "
-                                + AdminPaths.ALL))))
+                        "unknown path " + BadRequestException.quoted(uri.path()) + "; the API has "
+                                + AdminPaths.all()))))
                 .build()
                 .withFallback(RejectionHandler.defaultHandler())
                 .mapRejectionResponse(Responses::asJson);
     }
 
-    /** For what is thrown while a request is answered. */
+    /** Handles exceptions thrown by routes. */
     ExceptionHandler ofExceptions() {
         return ExceptionHandler.newBuilder()
                 .match(
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
-                .match(OverlayException.class, e -> complete(impossible(e)))
+                .match(OverlayException.class, e -> complete(conflict(e)))
                 .match(EntityStreamSizeException.class, e -> complete(tooLong()))
                 .match(
                         TimeoutException.class,
                         e -> complete(Responses.error(
                                 StatusCodes.REQUEST_TIMEOUT,
-                                "the body did not arrive within "
-                                        + settings.requestTimeout().toMillis()
-                                        + " ms (banyan.admin.request-timeout)")))
+                                "the body did not arrive within " + Durations.text(settings.requestTimeout())
+                                        + " (banyan.admin.request-timeout)")))
                 .match(
                         ExceptionWithErrorInfo.class,
                         e -> complete(Responses.error(
                                 StatusCodes.BAD_REQUEST, e.info().summary())))
                 .matchAny(e -> {
                     LOG.error("an admin request failed", e);
-                    return complete(Responses.error(
-                            StatusCodes.INTERNAL_SERVER_ERROR,
-                            "the node failed to answer because of a fault in it; its log says more"));
+                    return complete(
+                            Responses.error(StatusCodes.INTERNAL_SERVER_ERROR, "internal error; see the node's log"));
                 })
                 .build();
     }

@@ -25,45 +25,44 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Gives content from outside the group as it comes. Where nothing comes for a while the connection is closed, as every idle one: whoever
- * reads asks for the rest then.
+ * Streams downloads to the client. A stalled download is closed like any idle connection; the client then resumes it.
  */
 final class FetchRoutes extends AllDirectives {
     private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final OpenStreams streams;
-    private final DeferredResponses late;
+    private final DeferredResponses deferred;
     private final WaitingFetches waiting = new WaitingFetches();
 
-    FetchRoutes(ActorSystem<?> system, DeferredResponses late, AdminBackend backend, OpenStreams streams) {
+    FetchRoutes(ActorSystem<?> system, DeferredResponses deferred, AdminBackend backend, OpenStreams streams) {
         this.system = system;
         this.backend = backend;
         this.streams = streams;
-        this.late = late;
+        this.deferred = deferred;
     }
 
-    /** Answers when the first bytes are there, so that a failure before them has its reason. */
-    Route content(RequestBody.FetchOrder order) {
-        return streams.ifRoom(() -> withoutRequestTimeout(() -> optionalHeaderValueByName(
+    /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
+    Route content(RequestBody.FetchRequest request) {
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> optionalHeaderValueByName(
                 FetchHeaders.REQUEST,
                 id -> completeWithFuture(waiting.join(
                                 id.orElse(""),
-                                order,
-                                () -> backend.fetch(order.uri(), order.options()),
-                                content -> begun(content, order.position()))
-                        .exceptionally(FetchRoutes::refused)))));
+                                request,
+                                () -> backend.fetch(request.uri(), request.options()),
+                                content -> afterFirstBytes(content, request.position()))
+                        .exceptionally(FetchRoutes::errorResponse)))));
     }
 
-    /** Answers when the content is on its way to the members. That may take as long as its fetch by another member. */
-    Route preload(RequestBody.PreloadOrder order) {
-        return streams.ifRoom(() -> withoutRequestTimeout(() -> completeWithFuture(late.of(
-                backend.preload(order.uri(), order.options(), order.to(), order.members())
+    /** Responds once the transfer has started, which can take as long as a download by another member. */
+    Route preload(RequestBody.PreloadRequest request) {
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
+                backend.preload(request.uri(), request.options(), request.to(), request.members())
                         .thenApply(UploadReport::sent),
-                FetchRoutes::refused))));
+                FetchRoutes::errorResponse))));
     }
 
     /** 411 tells the client to download the content itself, and 502 that it may try again. */
-    private static HttpResponse refused(Throwable failure) {
+    private static HttpResponse errorResponse(Throwable failure) {
         Throwable cause = ErrorResponses.cause(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause.getCause() instanceof NotSharedException) {
@@ -71,7 +70,7 @@ final class FetchRoutes extends AllDirectives {
         }
         OriginException origin = OriginException.in(cause).orElse(null);
         if (origin == null) {
-            return ErrorResponses.unanswered(failure);
+            return ErrorResponses.ofFailure(failure);
         }
         List<HttpHeader> headers = new ArrayList<>();
         headers.add(RawHeader.create(FetchHeaders.ORIGIN, outcome(origin)));
@@ -83,7 +82,7 @@ final class FetchRoutes extends AllDirectives {
                         FetchHeaders.LOGIN_HOST, HttpUrl.of(target).bareHost())));
         return (origin.isOutage()
                         ? Responses.error(StatusCodes.BAD_GATEWAY, message)
-                        : ErrorResponses.unanswered(failure))
+                        : ErrorResponses.ofFailure(failure))
                 .addHeaders(headers);
     }
 
@@ -97,21 +96,21 @@ final class FetchRoutes extends AllDirectives {
         return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
-    private CompletionStage<HttpResponse> begun(FetchedContent content, long position) {
+    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position) {
         if (position > content.bytes()) {
             throw new BadRequestException(
-                    "'position' is " + position + ", and the content has " + content.bytes() + " bytes");
+                    "'position' is " + position + ", but the content has only " + content.bytes() + " bytes");
         }
         return content.content(position)
                 .prefixAndTail(1)
                 .runWith(Sink.head(), system)
-                .thenApply(parts -> answer(
+                .thenApply(parts -> response(
                         content,
                         content.bytes() - position,
                         Source.from(parts.first()).concat(parts.second())));
     }
 
-    private HttpResponse answer(FetchedContent content, long length, Source<ByteString, ?> bytes) {
+    private HttpResponse response(FetchedContent content, long length, Source<ByteString, ?> bytes) {
         ResponseEntity entity = length == 0
                 ? HttpEntities.EMPTY
                 : HttpEntities.create(

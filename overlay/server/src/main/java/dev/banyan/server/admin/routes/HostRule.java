@@ -5,8 +5,9 @@ import java.util.Locale;
 import org.apache.pekko.http.javadsl.model.Host;
 
 /**
- * Which hosts a request without a token may be addressed to. A page in the operator's browser can make its own name resolve to a loopback address
- * and so reach the interface; the name it then sends gives it away. The port does not matter: it may be that of a tunnel.
+ * Blocks DNS rebinding: decides which {@code Host} values a request without a token may have. A web page can make its
+ * own name resolve to a loopback address, but the browser still sends that name. The port is ignored, because it may
+ * belong to a tunnel.
  */
 final class HostRule {
     private final String configured;

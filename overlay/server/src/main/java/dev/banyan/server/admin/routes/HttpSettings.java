@@ -10,13 +10,13 @@ import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
-/** What the admin interface wants of Pekko HTTP, whatever the configuration says of other servers in the process. */
+/** The Pekko HTTP settings of the admin API, which override those for other servers in the process. */
 final class HttpSettings {
     /** Authenticated connections that fit beside a flood of unauthenticated ones: all streams, and ordinary requests. */
     private static final int CONNECTIONS_MAX = AdminSettings.STREAM_LIMIT_MAX + 16;
 
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
-    /** How long a connection may be silent beyond the time that a request takes: idle ones keep others waiting. */
+    /** Added to the request timeout to give the idle timeout. Short, because idle connections occupy slots. */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
     private HttpSettings() {}
@@ -31,13 +31,13 @@ final class HttpSettings {
                         "max-connections",
                         CONNECTIONS_MAX + PendingConnections.LIMIT,
                         "bind-timeout",
-                        text(BIND_TIMEOUT),
+                        millis(BIND_TIMEOUT),
                         "request-timeout",
-                        text(settings.requestTimeout()),
+                        millis(settings.requestTimeout()),
                         "idle-timeout",
-                        text(idleTimeout(settings)),
+                        millis(idleTimeout(settings)),
                         "websocket.periodic-keep-alive-max-idle",
-                        text(keepAlive(settings)),
+                        millis(keepAlive(settings)),
                         "parsing.max-content-length",
                         settings.requestLimitBytes(),
                         "parsing.error-handler",
@@ -53,7 +53,7 @@ final class HttpSettings {
                 .withTransparentHeadRequests(true)
                 .withRemoteAddressAttribute(true)
                 .withTerminationDeadlineExceededResponse(Responses.error(
-                        StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; ask it again when it runs"));
+                        StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; retry after it has restarted"));
     }
 
     /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */
@@ -61,13 +61,13 @@ final class HttpSettings {
         return settings.requestTimeout().plus(IDLE_TIME);
     }
 
-    /** How often something is said on a connection that lasts, so that it does not count as idle. */
+    /** The keep-alive interval of long-lived connections. */
     static Duration keepAlive(AdminSettings settings) {
         return settings.requestTimeout().dividedBy(2);
     }
 
     /** Pekko reads durations as Scala does, not as the configuration library. */
-    private static String text(Duration duration) {
+    private static String millis(Duration duration) {
         return duration.toMillis() + " ms";
     }
 }

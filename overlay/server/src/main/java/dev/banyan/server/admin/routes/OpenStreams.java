@@ -3,8 +3,8 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,38 +30,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 
-/** The connections of the admin interface that last: how many there may be, and what comes over those that are WebSockets. */
+/** Limits the long-lived requests of the admin API, and reads the messages of WebSockets. */
 final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final String END = "{\"end\":true}";
 
     private final ActorSystem<?> system;
     private final Materializer materializer;
-    private final Duration partsWithin;
+    private final Duration messageTimeout;
     private final int limit;
     private final AtomicInteger open = new AtomicInteger();
-    /** Of each WebSocket: done when nothing more comes from there. */
-    private final Set<CompletableFuture<Done>> listening = ConcurrentHashMap.newKeySet();
+    /** Each future completes when a WebSocket's input ends. */
+    private final Map<Object, CompletableFuture<Done>> openWebSockets = new ConcurrentHashMap<>();
 
     OpenStreams(ActorSystem<?> system, AdminSettings settings) {
         this.system = system;
         this.materializer = Materializer.matFromSystem(system);
-        this.partsWithin = settings.requestTimeout();
+        this.messageTimeout = settings.requestTimeout();
         this.limit = settings.streamLimit();
     }
 
-    /** Answers with the stream, or with a refusal where there are too many. */
-    Route ifRoom(Supplier<Route> stream) {
+    /** Returns the stream, or status 503 if the limit is reached. */
+    Route ifBelowLimit(Supplier<Route> stream) {
         return open.get() < limit
                 ? stream.get()
                 : complete(Responses.error(
                         StatusCodes.SERVICE_UNAVAILABLE,
-                        "the node has " + limit
-                                + " subscriptions, publishers and files coming in over its admin interface, and takes no more; end"
-                                + " one of them, or raise banyan.admin.stream-limit"));
+                        "the limit of " + limit
+                                + " concurrent streams (subscriptions, publishers, uploads and downloads) is"
+                                + " reached; close one, or raise banyan.admin.stream-limit"));
     }
 
-    /** For {@code watchTermination}: the stream counts as long as it runs. */
+    /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         open.incrementAndGet();
         end.whenComplete((done, failure) -> open.decrementAndGet());
@@ -69,25 +69,26 @@ final class OpenStreams extends AllDirectives {
     }
 
     /**
-     * The binary messages of a WebSocket until a text says that no more comes, or the connection ends.
+     * Emits the binary messages of a WebSocket until the end marker arrives or the connection closes.
      *
-     * @param checked applied to each message while its parts come; throws if that is too much
+     * @param checked applied to each message as it grows; throws if it is too large
      */
     Flow<Message, ByteString, NotUsed> messages(UnaryOperator<ByteString> checked) {
-        return heard().map(Optional::of).via(values(checked));
+        return incoming().map(Optional::of).via(values(checked));
     }
 
-    /** The same for what is worth something only as a whole: fails where the connection ends before that text. */
+    /** Like {@link #messages}, but fails if the connection closes before the end marker. */
     Flow<Message, ByteString, NotUsed> wholeMessages(UnaryOperator<ByteString> checked) {
-        return heard().map(Optional::of)
+        return incoming()
+                .map(Optional::of)
                 .concat(Source.single(Optional.<Message>empty()))
                 .via(values(checked));
     }
 
-    private Flow<Message, Message, NotUsed> heard() {
+    private Flow<Message, Message, NotUsed> incoming() {
         return Flow.<Message>create()
-                .watchTermination(this::listening)
-                .via(new WebSocketDrain(materializer, partsWithin));
+                .watchTermination(this::track)
+                .via(new WebSocketDrain(materializer, messageTimeout));
     }
 
     private Flow<Optional<Message>, ByteString, NotUsed> values(UnaryOperator<ByteString> checked) {
@@ -97,58 +98,59 @@ final class OpenStreams extends AllDirectives {
                 .map(Optional::get);
     }
 
-    private <T> T listening(T materialized, CompletionStage<Done> end) {
-        CompletableFuture<Done> heardOut = end.toCompletableFuture();
-        listening.add(heardOut);
-        heardOut.whenComplete((done, failure) -> listening.remove(heardOut));
+    private <T> T track(T materialized, CompletionStage<Done> end) {
+        CompletableFuture<Done> closed = end.toCompletableFuture();
+        Object key = new Object();
+        openWebSockets.put(key, closed);
+        end.whenComplete((done, failure) -> openWebSockets.remove(key));
         return materialized;
     }
 
-    /** Done when everybody who speaks over a WebSocket now has closed it, and so has read what it wants to. */
-    CompletableFuture<Void> speakersGone() {
-        return CompletableFuture.allOf(listening.toArray(CompletableFuture[]::new))
-                .exceptionally(brokenOff -> null);
+    /** Completes when the clients of all currently open WebSockets have closed them. */
+    CompletableFuture<Void> webSocketsClosed() {
+        return CompletableFuture.allOf(openWebSockets.values().toArray(CompletableFuture[]::new))
+                .exceptionally(aborted -> null);
     }
 
     /**
-     * The bytes of a message; empty: no more comes.
+     * Returns the bytes of a message, or empty for the end marker.
      *
-     * @param next empty where the connection has ended
+     * @param next empty if the connection has closed
      */
     private CompletionStage<Optional<ByteString>> value(Optional<Message> next, UnaryOperator<ByteString> checked) {
-        Message message = next.orElseThrow(() ->
-                new BadRequestException("the connection ended before the text " + END + ", so something is missing"));
+        Message message = next.orElseThrow(() -> new BadRequestException(
+                "the upload is incomplete: the connection closed before the text message " + END));
         if (message.isText()) {
             TextMessage text = message.asTextMessage();
             if (text.isStrict() && text.getStrictText().equals(END)) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             WebSocketDrain.drop(message, materializer);
-            throw new BadRequestException("messages are binary; the only text is " + END + ", behind the last of them");
+            throw new BadRequestException("unexpected text message; send binary messages, followed by the text " + END);
         }
         BinaryMessage binary = message.asBinaryMessage();
         if (binary.isStrict()) {
             return CompletableFuture.completedFuture(Optional.of(checked.apply(binary.getStrictData())));
         }
         return binary.getStreamedData()
-                .completionTimeout(partsWithin)
+                .completionTimeout(messageTimeout)
                 .runFold(ByteString.emptyByteString(), (parts, more) -> checked.apply(parts.concat(more)), system)
                 .thenApply(Optional::of);
     }
 
-    /** For {@code recover}: what a failure is to whoever uses the stream. */
+    /** For {@code recover}: turns a failure into the last element of a stream. */
     static <T> PartialFunction<Throwable, T> failed(Function<String, T> report) {
         return new PFBuilder<Throwable, T>()
-                .matchAny(failure -> report.apply(sentence(failure)))
+                .matchAny(failure -> report.apply(describe(failure)))
                 .build();
     }
 
-    private static String sentence(Throwable failure) {
+    private static String describe(Throwable failure) {
         Throwable cause = ErrorResponses.cause(failure);
         if (cause instanceof OverlayException || cause instanceof BadRequestException) {
             return String.valueOf(cause.getMessage());
         }
-        LOG.warn("a stream of the admin interface failed", cause);
-        return "the node failed to go on; its log says why";
+        LOG.warn("an admin API stream failed", cause);
+        return "the stream failed; see the node's log";
     }
 }

@@ -8,13 +8,13 @@ import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Answers what is so malformed that it never becomes a request. Pekko makes it by name. Its log line is for debugging only: anybody
- * on the machine can send such bytes, as often as they like, and the detail may repeat a token.
+ * Responds to input that cannot be parsed as a request. Pekko instantiates it by name. It logs at debug level only,
+ * because any local user can trigger it and the details may contain a token.
  */
 final class ParsingErrors extends ParsingErrorHandler {
     @Override
     public HttpResponse handle(StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
-        log.debug("a malformed request is answered with {}: {}", status.intValue(), error.summary());
+        log.debug("rejected a malformed request with status {}: {}", status.intValue(), error.summary());
         return Responses.error(status, error.summary());
     }
 }

@@ -24,19 +24,19 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Questions to all members over HTTP. Who answers them reads a line for each, and sends the answers one by one. */
+/** Queries over HTTP. A responder reads one line per query and posts each response separately. */
 final class QuestionRoutes extends AllDirectives {
-    /** Questions that wait for a slow reader, or for its answer; the node has no answer to more. */
+    /** Pending queries per responder; further ones fail. */
     private static final int WAITING_MAX = 100;
 
-    /** So soon the node finds out that who answered has gone, and others may. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    /** Short, so that the node soon notices a disconnected responder and another one can register. */
+    private static final Duration RESPONDER_KEEP_ALIVE = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final OpenStreams streams;
     private final Duration keepAlive;
-    /** Questions that were read and not answered yet, by their ids. */
+    /** Pending queries by ID. */
     private final Map<String, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
 
     /** Ends the streams of questions normally when the node leaves. */
@@ -50,12 +50,12 @@ final class QuestionRoutes extends AllDirectives {
         backend.left().thenRun(left::shutdown);
     }
 
-    /** Asks; the report is the only line of the answer that is not empty. */
+    /** Sends a query. The result is the only non-empty line of the response. */
     Route ask(String topic, byte[] body) {
         RequestBody.Question question = RequestBody.question(body);
-        return streams.ifRoom(() -> {
+        return streams.ifBelowLimit(() -> {
             CompletionStage<AnswersReport> report = backend.questions(topic)
-                    .query(question.text().getBytes(StandardCharsets.UTF_8), question.atMost(), question.to())
+                    .query(question.text().getBytes(StandardCharsets.UTF_8), question.timeout(), question.to())
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
@@ -64,9 +64,9 @@ final class QuestionRoutes extends AllDirectives {
         });
     }
 
-    /** Takes all questions of the topic that the node is asked, for as long as somebody reads them. */
+    /** Registers the client as the responder for the topic until it disconnects. */
     Route questions(String topic) {
-        return streams.ifRoom(() -> {
+        return streams.ifBelowLimit(() -> {
             Pair<BoundedSourceQueue<QuestionLine>, Source<QuestionLine, NotUsed>> running =
                     Source.<QuestionLine>queue(WAITING_MAX).preMaterialize(system);
             Questions<byte[], byte[]> questions = backend.questions(topic);
@@ -78,10 +78,11 @@ final class QuestionRoutes extends AllDirectives {
                         end.whenComplete((done, failure) -> end(answering, own));
                         return streams.counted(unused, end);
                     });
-            return complete(Responses.lines(lines, LOOK_EVERY));
+            return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
         });
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller observes the future itself; the callback only cleans up
     private CompletionStage<byte[]> asked(
             byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, CompletableFuture<byte[]>> own) {
         String id = UUID.randomUUID().toString();
@@ -92,11 +93,11 @@ final class QuestionRoutes extends AllDirectives {
             own.remove(id);
             open.remove(id);
         });
-        boolean isTaken = own.size() <= WAITING_MAX
+        boolean isAccepted = own.size() <= WAITING_MAX
                 && to.offer(QuestionLine.of(id, question)).isEnqueued();
-        if (!isTaken) {
+        if (!isAccepted) {
             answer.completeExceptionally(
-                    new OverlayException("the responder is behind by " + WAITING_MAX + " questions"));
+                    new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
         }
         return answer;
     }
@@ -110,14 +111,13 @@ final class QuestionRoutes extends AllDirectives {
         own.values().forEach(answer -> answer.completeExceptionally(new OverlayException("the responder has stopped")));
     }
 
-    /** Answers one of them. */
+    /** Completes a pending query. */
     Route answer(byte[] body) {
         RequestBody.Answer answer = RequestBody.answer(body);
         CompletableFuture<byte[]> waiting = open.get(answer.id());
         if (waiting == null) {
             return complete(Responses.error(
-                    StatusCodes.NOT_FOUND,
-                    "no question " + BadRequestException.quoted(answer.id()) + " waits for an answer"));
+                    StatusCodes.NOT_FOUND, "no pending query has the ID " + BadRequestException.quoted(answer.id())));
         }
         if (answer.text() == null) {
             waiting.completeExceptionally(new OverlayException(answer.error()));

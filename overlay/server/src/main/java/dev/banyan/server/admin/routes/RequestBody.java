@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What the bodies of requests say. Whatever is not expected in one is refused with a {@link BadRequestException}. */
+/** Parses request bodies. Anything unexpected is rejected with a {@link BadRequestException}. */
 final class RequestBody {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -46,13 +46,12 @@ final class RequestBody {
     private static final Set<String> SEND_FIELDS =
             Set.of(FILE, SendRoutes.NAME, LIMIT, TO, WHERE, EXCLUDE, INCLUDE, OWNERS, KEEP_VERSIONS, DRY_RUN);
     private static final String VERSION = "version";
-    private static final String ROLLBACK_FORM =
-            "; send {}, or {\"version\": \"3f2a91c0\"} for a version that GET /v1/releases tells, and for some members alone"
-                    + " \"to\": [\"node-2\", \"role=web\"]";
+    private static final String ROLLBACK_FORM = "; send {} for the previous version; optional fields:"
+            + " \"version\": \"3f2a91c0\" (see GET /v1/releases), \"to\": [\"node-2\", \"role=web\"]";
     private static final String SEND_FORM =
-            "; send {\"file\": \"/absolute/path\"}, or with a limit and for some members alone {\"file\": \"/absolute/path\", \"limit\":"
-                    + " \"40mbit\", \"to\": [\"node-2\", \"node-3\"]}; with a directory \"exclude\": [\"*.log\"], \"include\": [], \"owners\": false,"
-                    + " \"keepVersions\": 1; \"dryRun\": true for the question what members lack";
+            "; send {\"file\": \"/absolute/path\"}; optional fields: \"limit\": \"40mbit\","
+                    + " \"to\": [\"node-2\", \"node-3\"], \"dryRun\": true, and for a directory \"exclude\": [\"*.log\"],"
+                    + " \"include\": [], \"owners\": false, \"keepVersions\": 1";
     private static final String CODE = "code";
     private static final String READ_ONLY = "readOnly";
     private static final String URL = "url";
@@ -61,23 +60,25 @@ final class RequestBody {
     private static final String ONLY_FROM_GROUP = "onlyFromGroup";
     private static final String POSITION = "position";
     private static final String FETCH_FORM =
-            "; send {\"url\": \"https://host/file\"}, and if needed \"digest\": \"sha256:...\", \"headers\": {\"Authorization\": \"...\"},"
-                    + " \"limit\": \"40mbit\", \"onlyFromGroup\": true, \"position\": 0";
+            "; send {\"url\": \"https://host/file\"}; optional fields: \"digest\": \"sha256:...\","
+                    + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\", \"onlyFromGroup\": true,"
+                    + " \"position\": 0";
     private static final String PRELOAD_FORM =
-            "; send {\"url\": \"https://host/file\"}, and if needed \"digest\": \"sha256:...\", \"headers\": {\"Authorization\": \"...\"},"
-                    + " \"limit\": \"40mbit\", \"to\": [\"node-2\", \"node-3\"], or \"to\": 5 for any five members";
+            "; send {\"url\": \"https://host/file\"}; optional fields: \"digest\": \"sha256:...\","
+                    + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\","
+                    + " \"to\": [\"node-2\", \"node-3\"] or \"to\": 5 for five random members";
     private static final String UP = "up";
     private static final String DOWN = "down";
     private static final String SOURCE = "source";
     private static final String LIMITS_FORM =
-            "; send {\"up\": \"40mbit\"}, or \"down\" or \"source\" or several of them; \"0\" for no limit";
+            "; send one or more of \"up\", \"down\" and \"source\", such as {\"up\": \"40mbit\"}; \"0\" means no limit";
     private static final String VALUE = "value";
     private static final String VALUE_FORM = "; send {\"value\": \"any text\"}";
     private static final String QUESTION = "question";
     private static final String WITHIN_MILLIS = "withinMillis";
     private static final String QUESTION_FORM =
-            "; send {\"question\": \"any text\", \"withinMillis\": 1000}, and for some members"
-                    + " alone \"to\": [\"node-2\", \"role=web\"]";
+            "; send {\"question\": \"any text\"}; optional fields: \"withinMillis\": 1000,"
+                    + " \"to\": [\"node-2\", \"role=web\"]";
     private static final int WITHIN_MILLIS_DEFAULT = 1000;
     private static final String ID = "id";
     private static final String ANSWER = "answer";
@@ -87,50 +88,48 @@ final class RequestBody {
     private static final String LIMIT_FORM = "; send {\"limit\": \"40mbit\"}, or \"0\" for no limit";
 
     /**
-     * A file to be sent.
+     * The body of {@code POST /v1/send}.
      *
-     * @param name under which the recipients store it; empty for its own
-     * @param options how, and to whom
+     * @param name the name under which recipients store the file; empty to use its own
      */
-    record SendOrder(Path file, Optional<String> name, SendOptions options) {}
+    record SendRequest(Path file, Optional<String> name, SendOptions options) {}
 
     /**
-     * Content to be fetched.
+     * The body of {@code POST /v1/fetch}.
      *
-     * @param position of the first byte that is asked for
+     * @param position offset of the first byte to return
      */
-    record FetchOrder(URI uri, FetchOptions options, long position) {}
+    record FetchRequest(URI uri, FetchOptions options, long position) {}
 
     /**
-     * Content to be brought to members.
+     * The body of {@code POST /v1/preload}.
      *
-     * @param members how many get it, whichever; 0 for those that the options name
+     * @param members the number of recipients to choose at random; 0 for all that {@code to} selects
      */
-    record PreloadOrder(URI uri, FetchOptions options, SendOptions to, int members) {}
+    record PreloadRequest(URI uri, FetchOptions options, SendOptions to, int members) {}
 
     /**
-     * A question to members.
+     * A query.
      *
-     * @param to names and labels; empty: all
+     * @param to names and labels; empty for all members
      */
-    record Question(String text, Duration atMost, List<String> to) {}
+    record Question(String text, Duration timeout, List<String> to) {}
 
     /**
-     * The response to a question.
+     * The response to a query.
      *
-     * @param text null if there is none
-     * @param error why there is none
+     * @param text null if the responder failed
+     * @param error the cause of the failure
      */
     record Answer(String id, @Nullable String text, String error) {}
 
     private RequestBody() {}
 
-    /** What {@code {"question": "any text"}} asks; see {@link #QUESTION_FORM} for what else may be there. */
     static Question question(byte[] body) {
         JsonNode object = object(body, Set.of(QUESTION, WITHIN_MILLIS, TO, WHERE), QUESTION_FORM);
         JsonNode within = object.path(WITHIN_MILLIS);
         if (!within.isMissingNode() && !within.isInt()) {
-            throw new BadRequestException("'withinMillis' is no number: " + within + QUESTION_FORM);
+            throw new BadRequestException("'withinMillis' must be an integer, was " + within + QUESTION_FORM);
         }
         List<String> to = object.has(TO) ? names(object.get(TO), QUESTION_FORM) : List.of();
         return new Question(
@@ -139,32 +138,29 @@ final class RequestBody {
                 selector(object, QUESTION_FORM).map(where -> where.restrict(to)).orElse(to));
     }
 
-    /** What {@code {"id": "...", "answer": "any text"}} answers. */
     static Answer answer(byte[] body) {
         JsonNode object = object(body, Set.of(ID, ANSWER, ERROR), ANSWER_FORM);
         return new Answer(
                 text(object, ID, ANSWER_FORM),
                 object.has(ANSWER) ? text(object, ANSWER, ANSWER_FORM) : null,
-                object.has(ERROR) ? text(object, ERROR, ANSWER_FORM) : "the responder gave no answer");
+                object.has(ERROR) ? text(object, ERROR, ANSWER_FORM) : "the responder sent no response");
     }
 
-    /** What {@code {"url": "https://host/file"}} orders; see {@link #FETCH_FORM} for what else may be there. */
-    static FetchOrder fetchOrder(byte[] body) {
+    static FetchRequest fetch(byte[] body) {
         JsonNode object = object(body, Set.of(URL, HEADERS, DIGEST, LIMIT, ONLY_FROM_GROUP, POSITION), FETCH_FORM);
         JsonNode onlyFromGroup = object.path(ONLY_FROM_GROUP);
         JsonNode position = object.path(POSITION);
-        boolean sound = (onlyFromGroup.isMissingNode() || onlyFromGroup.isBoolean())
-                && (position.isMissingNode() || position.canConvertToExactIntegral() && position.longValue() >= 0);
-        if (!sound) {
+        boolean valid = (onlyFromGroup.isMissingNode() || onlyFromGroup.isBoolean())
+                && (position.isMissingNode() || (position.canConvertToExactIntegral() && position.longValue() >= 0));
+        if (!valid) {
             throw new BadRequestException(
-                    "'onlyFromGroup' is true or false, and 'position' a number from 0 on" + FETCH_FORM);
+                    "'onlyFromGroup' must be true or false, and 'position' a non-negative integer" + FETCH_FORM);
         }
         FetchOptions options = fetchOptions(object, onlyFromGroup.asBoolean(), FETCH_FORM);
-        return new FetchOrder(uri(object, FETCH_FORM), options, position.longValue());
+        return new FetchRequest(uri(object, FETCH_FORM), options, position.longValue());
     }
 
-    /** What {@code {"url": "https://host/file"}} orders; see {@link #PRELOAD_FORM} for what else may be there. */
-    static PreloadOrder preloadOrder(byte[] body) {
+    static PreloadRequest preload(byte[] body) {
         JsonNode object = object(body, Set.of(URL, HEADERS, DIGEST, LIMIT, TO, WHERE), PRELOAD_FORM);
         FetchOptions options = fetchOptions(object, false, PRELOAD_FORM);
         SendOptions toAll =
@@ -172,13 +168,14 @@ final class RequestBody {
         URI uri = uri(object, PRELOAD_FORM);
         JsonNode to = object.path(TO);
         if (!to.isNumber()) {
-            return new PreloadOrder(
+            return new PreloadRequest(
                     uri, options, to.isMissingNode() ? toAll : toAll.withReceivers(names(to, PRELOAD_FORM)), 0);
         }
         if (!to.isInt() || to.intValue() < 1) {
-            throw new BadRequestException("'to' is no number of members from 1 on: " + to + PRELOAD_FORM);
+            throw new BadRequestException(
+                    "'to' must be a list of names or a positive integer, was " + to + PRELOAD_FORM);
         }
-        return new PreloadOrder(uri, options, toAll, to.intValue());
+        return new PreloadRequest(uri, options, toAll, to.intValue());
     }
 
     private static URI uri(JsonNode object, String form) {
@@ -206,18 +203,17 @@ final class RequestBody {
         object.fields().forEachRemaining(header -> {
             if (!header.getValue().isTextual()) {
                 throw new BadRequestException(
-                        "the header " + BadRequestException.quoted(header.getKey()) + " is not a text" + form);
+                        "the header " + BadRequestException.quoted(header.getKey()) + " must be a string" + form);
             }
             headers.put(header.getKey(), header.getValue().textValue());
         });
         if (!object.isMissingNode() && !object.isObject()) {
-            throw new BadRequestException("'headers' is no object" + form);
+            throw new BadRequestException("'headers' must be an object" + form);
         }
         return headers;
     }
 
-    /** What {@code {"file": "/absolute/path", "limit": "40mbit", "to": ["node-2"]}} orders; all but the file may be missing. */
-    static SendOrder order(byte[] body) {
+    static SendRequest send(byte[] body) {
         JsonNode object = object(body, SEND_FIELDS, SEND_FORM);
         Path file = path(text(object, FILE, SEND_FORM));
         SendOptions plain = selected(SendOptions.defaults(), object, SEND_FORM);
@@ -226,7 +222,7 @@ final class RequestBody {
                 .withDirectory(directory(object));
         Optional<String> name =
                 object.has(SendRoutes.NAME) ? Optional.of(text(object, SendRoutes.NAME, SEND_FORM)) : Optional.empty();
-        return new SendOrder(
+        return new SendRequest(
                 file, name, object.has(TO) ? options.withReceivers(names(object.get(TO), SEND_FORM)) : options);
     }
 
@@ -242,7 +238,7 @@ final class RequestBody {
         try {
             return options.withKeepVersions(keep.isInt() ? keep.intValue() : -1);
         } catch (IllegalArgumentException e) {
-            throw new BadRequestException("the field '" + KEEP_VERSIONS + "' must be a number of 0 to "
+            throw new BadRequestException("the field '" + KEEP_VERSIONS + "' must be an integer from 0 to "
                     + DirectoryOptions.KEEP_VERSIONS_MAX + ", was " + BadRequestException.quoted(keep.toString()));
         }
     }
@@ -259,23 +255,23 @@ final class RequestBody {
         List<String> texts = new ArrayList<>();
         JsonNode list = object.path(field);
         list.forEach(text -> texts.add(text.textValue()));
-        if (!list.isMissingNode() && !list.isArray() || texts.contains(null)) {
-            throw new BadRequestException("the field '" + field + "' must be a list of texts" + SEND_FORM);
+        if ((!list.isMissingNode() && !list.isArray()) || texts.contains(null)) {
+            throw new BadRequestException("the field '" + field + "' must be a list of strings" + SEND_FORM);
         }
         return texts;
     }
 
     /**
-     * What {@code {"version": "3f2a91c0", "to": ["role=web"]}} orders; both may be missing.
+     * The body of a rollback request.
      *
-     * @param version first digits of a version
+     * @param version a prefix of a version ID; empty for the previous version
      */
-    record RollbackOrder(Optional<String> version, SendOptions options) {}
+    record RollbackRequest(Optional<String> version, SendOptions options) {}
 
-    static RollbackOrder rollback(byte[] body) {
+    static RollbackRequest rollback(byte[] body) {
         JsonNode object = object(body, Set.of(VERSION, TO, WHERE), ROLLBACK_FORM);
         SendOptions toAll = selected(SendOptions.defaults(), object, ROLLBACK_FORM);
-        return new RollbackOrder(
+        return new RollbackRequest(
                 object.has(VERSION) ? Optional.of(text(object, VERSION, ROLLBACK_FORM)) : Optional.empty(),
                 object.has(TO) ? toAll.withReceivers(names(object.get(TO), ROLLBACK_FORM)) : toAll);
     }
@@ -284,12 +280,12 @@ final class RequestBody {
         List<String> names = new ArrayList<>();
         for (JsonNode name : list) {
             if (!name.isTextual()) {
-                throw new BadRequestException("the field 'to' has a name that is not a text" + form);
+                throw new BadRequestException("the field 'to' must contain only strings" + form);
             }
             names.add(name.textValue());
         }
         if (!list.isArray() || names.isEmpty()) {
-            throw new BadRequestException("the field 'to' is not a list of names" + form);
+            throw new BadRequestException("the field 'to' must be a non-empty list of names" + form);
         }
         return receivers(names);
     }
@@ -315,10 +311,10 @@ final class RequestBody {
         }
     }
 
-    /** Names of members that are to get a file. */
+    /** Validates the names of recipients. */
     static List<String> receivers(List<String> names) {
         if (names.stream().anyMatch(String::isBlank)) {
-            throw new BadRequestException("'to' has an empty name among " + names);
+            throw new BadRequestException("'to' contains an empty name: " + names);
         }
         return names;
     }
@@ -330,13 +326,13 @@ final class RequestBody {
 
     /** The code in {@code {"code": "..."}}. */
     static String code(byte[] body) {
-        String form = "; send {\"code\": \"...\"} with what follows the # in the address that 'banyan console' prints";
+        String form = "; send {\"code\": \"...\"} with the part after # in the URL that 'banyan console' prints";
         return text(object(body, Set.of(CODE), form), CODE, form);
     }
 
     /** Whether it is {@code {"readOnly": true}}; may be empty. */
     static boolean readOnly(byte[] body) {
-        String form = "; send {}, or {\"readOnly\": true} for a console that changes nothing";
+        String form = "; send {}, or {\"readOnly\": true} for a read-only console";
         return body.length > 0 && flag(object(body, Set.of(READ_ONLY), form), READ_ONLY, form);
     }
 
@@ -345,7 +341,7 @@ final class RequestBody {
         return rate(object(body, Set.of(LIMIT), LIMIT_FORM), LIMIT, LIMIT_FORM);
     }
 
-    /** What {@code {"up": "40mbit", "down": "0", "source": "10mbit"}} changes; those that are missing stay. */
+    /** Parses a change of the bandwidth limits. Limits that the body omits stay unchanged. */
     static UnaryOperator<NodeLimits> limitsChange(byte[] body) {
         JsonNode object = object(body, Set.of(UP, DOWN, SOURCE), LIMITS_FORM);
         if (object.isEmpty()) {
@@ -368,7 +364,7 @@ final class RequestBody {
         try {
             return SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond());
         } catch (IllegalArgumentException e) {
-            throw new BadRequestException("'" + field + "' is no limit: " + e.getMessage());
+            throw new BadRequestException("'" + field + "' is not a valid limit: " + e.getMessage());
         }
     }
 
@@ -391,13 +387,13 @@ final class RequestBody {
         if (!value.isTextual()) {
             throw new BadRequestException((value.isMissingNode()
                             ? "the body has no field '" + field + "'"
-                            : "the field '" + field + "' is not a text")
+                            : "the field '" + field + "' must be a string")
                     + form);
         }
         return value.textValue();
     }
 
-    /** Nothing, or {@code {}}. */
+    /** Requires an empty body or {@code {}}. */
     static void empty(byte[] body) {
         String form = "; send no body";
         if (body.length > 0 && !object(body, form).isEmpty()) {
@@ -415,7 +411,7 @@ final class RequestBody {
         } catch (JsonProcessingException e) {
             throw new BadRequestException("the body is not JSON: " + firstLine(e.getOriginalMessage()) + form);
         } catch (IOException e) {
-            throw new BadRequestException("the body is not JSON: it is no valid UTF-8" + form);
+            throw new BadRequestException("the body is not JSON: invalid UTF-8" + form);
         }
     }
 
@@ -433,12 +429,11 @@ final class RequestBody {
         }
         if (!path.isAbsolute()) {
             throw new BadRequestException(
-                    "'file' must be an absolute path at the node, was " + BadRequestException.quoted(text));
+                    "'file' must be an absolute path on the node, was " + BadRequestException.quoted(text));
         }
         for (Path element : path) {
             if (element.toString().equals("..")) {
-                throw new BadRequestException(
-                        "'file' must be a path without '..', was " + BadRequestException.quoted(text));
+                throw new BadRequestException("'file' must not contain '..', was " + BadRequestException.quoted(text));
             }
         }
         return path;

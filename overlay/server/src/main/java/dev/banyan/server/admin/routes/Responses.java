@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The form of all answers: JSON that nobody keeps. */
+/** Builds the responses of the admin API. All of them forbid caching. */
 final class Responses {
     private static final ObjectMapper MAPPER = JsonMapper.builder().build();
     private static final ByteString LINE_END = ByteString.fromString("\n");
@@ -34,47 +34,47 @@ final class Responses {
         return of(status, ContentTypes.APPLICATION_JSON, bytes(report));
     }
 
-    /** In whatever form. */
+    /** Builds a response of any content type. */
     static HttpResponse of(StatusCode status, ContentType type, byte[] body) {
-        return unkept(HttpResponse.create().withStatus(status).withEntity(HttpEntities.create(type, body)));
+        return uncached(HttpResponse.create().withStatus(status).withEntity(HttpEntities.create(type, body)));
     }
 
-    /** A report per line as they come, and an empty line now and then while none comes. */
+    /** Streams one JSON object per line, with an empty line as a keep-alive. */
     static HttpResponse lines(Source<?, NotUsed> reports, Duration keepAlive) {
         Source<ByteString, NotUsed> lines = reports.map(
                         report -> ByteString.fromArray(bytes(report)).concat(LINE_END))
                 .keepAlive(keepAlive, () -> LINE_END);
-        return unkept(HttpResponse.create().withEntity(HttpEntities.create(LINES, lines)));
+        return uncached(HttpResponse.create().withEntity(HttpEntities.create(LINES, lines)));
     }
 
-    /** With the header that has nobody keep it. */
-    static HttpResponse unkept(HttpResponse response) {
+    /** Adds {@code Cache-Control: no-store}. */
+    static HttpResponse uncached(HttpResponse response) {
         return response.addHeader(NO_STORE);
     }
 
-    /** A report in one line, without its end. */
+    /** Serializes a report as one line of JSON, without a line terminator. */
     static byte[] bytes(Object report) {
         try {
             return MAPPER.writeValueAsBytes(report);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("cannot be written as JSON: " + report.getClass(), e);
+            throw new IllegalArgumentException("cannot serialize " + report.getClass(), e);
         }
     }
 
-    /** @param sentence what is wrong, for people */
-    static HttpResponse error(StatusCode status, String sentence) {
-        return json(status, Map.of("error", sentence));
+    /** Builds the response {@code {"error": message}}. */
+    static HttpResponse error(StatusCode status, String message) {
+        return json(status, Map.of("error", message));
     }
 
-    /** What the HTTP library would answer, in our form; its headers stay. */
+    /** Converts one of Pekko's plain-text errors to JSON, keeping its headers. */
     static HttpResponse asJson(HttpResponse plain) {
         boolean ours = plain.entity().getContentType().equals(ContentTypes.APPLICATION_JSON);
         if (ours) {
             return plain;
         }
-        String sentence = plain.entity() instanceof HttpEntity.Strict strict
+        String message = plain.entity() instanceof HttpEntity.Strict strict
                 ? strict.getData().utf8String()
                 : plain.status().defaultMessage();
-        return error(plain.status(), sentence).addHeaders(plain.getHeaders());
+        return error(plain.status(), message).addHeaders(plain.getHeaders());
     }
 }

@@ -16,14 +16,14 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Takes the content of a file over a WebSocket, so that the sender needs no directory that the node can read. The body of a request would
- * not do: a connection on which nothing comes for a while is closed, and what is piped into a command may take hours to begin.
+ * Accepts uploads over a WebSocket, so that the node needs no access to the file. A request body would not work: idle
+ * connections are closed, and piped input can pause for hours.
  */
 final class SendRoutes extends AllDirectives {
     static final String NAME = "name";
     static final String LIMIT = "limit";
     static final String TO = "to";
-    /** Longest part of the content; some of them wait in memory for the disk. */
+    /** Maximum size of one message; several may be buffered while the disk is busy. */
     private static final int PART_BYTES_MAX = 1 << 20;
 
     private final AdminBackend backend;
@@ -34,11 +34,11 @@ final class SendRoutes extends AllDirectives {
         this.streams = streams;
     }
 
-    /** Sends what the binary messages bring, one behind the other, once a text says that this is all. */
+    /** Sends the concatenated binary messages as a file. */
     Route content(Map<String, List<String>> parameters) {
         if (!parameters.containsKey(NAME)) {
-            throw new BadRequestException(
-                    "the parameter '" + NAME + "' is missing; it says under which name the others receive the content");
+            throw new BadRequestException("the parameter '" + NAME
+                    + "' is missing; set it to the file name under which recipients store the content");
         }
         long limit = parameters.containsKey(LIMIT)
                 ? RequestBody.rate(LIMIT, parameters.get(LIMIT).get(0))
@@ -56,7 +56,7 @@ final class SendRoutes extends AllDirectives {
                 .recover(OpenStreams.failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
-        return streams.ifRoom(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
+        return streams.ifBelowLimit(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
                 ? handleWebSocketMessagesForProtocol(flow, SessionKey.PROTOCOL)
                 : handleWebSocketMessages(flow)));
     }
@@ -64,7 +64,7 @@ final class SendRoutes extends AllDirectives {
     private static ByteString checked(ByteString part) {
         if (part.size() > PART_BYTES_MAX) {
             throw new BadRequestException(
-                    "a message is longer than " + PART_BYTES_MAX + " bytes; send the content in shorter ones");
+                    "a message exceeds " + PART_BYTES_MAX + " bytes; split the content into smaller messages");
         }
         return part;
     }

@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The values that members of a node's group share, over HTTP. */
+/** The routes for members and state tables. */
 final class StateRoutes extends AllDirectives {
     private final AdminBackend backend;
     private final OpenStreams streams;
@@ -35,7 +35,7 @@ final class StateRoutes extends AllDirectives {
     }
 
     Route members() {
-        // Who has left the group still says whom it knows.
+        // A node that has left the group cannot measure, but can still list the members.
         CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
                 backend.roundTrips().exceptionally(failure -> new TreeMap<>());
         return onSuccess(roundTrips, found -> {
@@ -73,10 +73,10 @@ final class StateRoutes extends AllDirectives {
         return onSuccess(written, done -> complete(Responses.json(StatusCodes.OK, Map.of())));
     }
 
-    /** What is there, and then each change, with an answer that does not end. */
+    /** Streams the current values and then every change. */
     Route changes(String table) {
         StateTable<byte[]> open = backend.state(table);
-        return streams.ifRoom(() -> {
+        return streams.ifBelowLimit(() -> {
             Source<ValueLine, NotUsed> lines = open.changes()
                     .watchTermination(streams::counted)
                     .map(ValueLine::of)

@@ -31,13 +31,16 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Topics of a node's group over HTTP: a subscription is an answer of many lines, a publisher a WebSocket. Both take the pace of the slower side. */
+/**
+ * The routes for topics. A subscription is a streamed response and a publisher is a WebSocket; both apply
+ * back-pressure.
+ */
 final class TopicRoutes extends AllDirectives {
     static final String FROM = "from";
     static final String SLOW = "slow";
     static final String ACK = "ack";
     static final String TO = "to";
-    /** Receipts that go into one answer when they come faster than they are taken. */
+    /** Maximum number of acknowledgements that are batched into one message. */
     private static final int RECEIPTS_MAX = 256;
 
     private final ActorSystem<?> system;
@@ -52,13 +55,13 @@ final class TopicRoutes extends AllDirectives {
         this.keepAlive = HttpSettings.keepAlive(settings);
     }
 
-    /** Subscribes, with an answer that does not end. */
+    /** Subscribes and streams the deliveries. */
     Route messages(String topic, Map<String, List<String>> parameters) {
         SubscribeOptions options = new SubscribeOptions(
                 start(value(parameters, FROM, "latest")),
                 choice(SlowPolicy.class, SLOW, value(parameters, SLOW, "demote")));
         Source<Delivery<byte[]>, Subscription> deliveries = backend.subscribe(topic, options);
-        return streams.ifRoom(() -> {
+        return streams.ifBelowLimit(() -> {
             // An error would overtake messages where one stream becomes two and where two become one; a line does not.
             Pair<Subscription, Source<TopicLine, NotUsed>> running = deliveries
                     .watchTermination(streams::counted)
@@ -74,7 +77,7 @@ final class TopicRoutes extends AllDirectives {
         });
     }
 
-    /** Publishes each binary message of a WebSocket until a text says that no more comes. */
+    /** Publishes each binary message of a WebSocket until the end marker. */
     Route publish(String topic, Map<String, List<String>> parameters) {
         Ack ack = choice(Ack.class, ACK, value(parameters, ACK, "sent"));
         PublisherOptions options = PublisherOptions.defaults().withAck(ack);
@@ -96,7 +99,7 @@ final class TopicRoutes extends AllDirectives {
                 .recover(OpenStreams.failed(PublishReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
-        return streams.ifRoom(() -> handleWebSocketMessages(flow));
+        return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
     }
 
     private static Flow<Receipt, PublishReport, NotUsed> reports() {
@@ -109,11 +112,11 @@ final class TopicRoutes extends AllDirectives {
     }
 
     private ByteString checked(ByteString bytes) {
-        int most = backend.messageBytesMax();
-        if (bytes.size() > most) {
+        int max = backend.messageBytesMax();
+        if (bytes.size() > max) {
             throw new BadRequestException(
-                    "a message is longer than " + most
-                            + " bytes, a quarter of banyan.live.window; publish it in parts, raise that at all members, or send a file");
+                    "a message exceeds " + max + " bytes, a quarter of banyan.live.window; split it,"
+                            + " raise that setting on all members, or send it as a file");
         }
         return bytes;
     }
@@ -127,7 +130,7 @@ final class TopicRoutes extends AllDirectives {
         }
         if (!text.matches("[1-9][0-9]{0,17}")) {
             throw new BadRequestException("the parameter '" + FROM
-                    + "' must be latest, earliest or the number of a message, from 1, was "
+                    + "' must be latest, earliest or a positive message number, was "
                     + BadRequestException.quoted(text));
         }
         return new SubscribeOptions.Start.Number(Long.parseLong(text));

@@ -16,7 +16,7 @@ final class TransferPath {
     static String id(List<String> parts) {
         if (!Names.NODE.matcher(parts.get(0)).matches()) {
             throw new BadRequestException(
-                    "the source of a transfer must be a node's name, was " + BadRequestException.quoted(parts.get(0)));
+                    "the source of a transfer must be a node name, was " + BadRequestException.quoted(parts.get(0)));
         }
         requireNumber("incarnation", parts.get(1));
         requireNumber("number", parts.get(2));

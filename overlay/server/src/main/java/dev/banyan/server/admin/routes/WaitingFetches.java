@@ -15,21 +15,21 @@ final class WaitingFetches {
     /** Further requests work, but cannot be joined. */
     private static final int COUNT_MAX = 1024;
 
-    private record Key(String id, RequestBody.FetchOrder order) {}
+    private record Key(String id, RequestBody.FetchRequest request) {}
 
     private final Map<Key, CompletionStage<FetchedContent>> waiting = new ConcurrentHashMap<>();
 
     /**
-     * Answers a request from the fetch that has its ID and order, or else from a new one.
+     * Serves a request from the waiting fetch with the same ID and body, or starts a new one.
      *
-     * @param answer completes when the first bytes are there
+     * @param answer completes when the first bytes have arrived
      */
     <T> CompletionStage<T> join(
             String id,
-            RequestBody.FetchOrder order,
+            RequestBody.FetchRequest request,
             Supplier<CompletionStage<FetchedContent>> fetch,
             Function<FetchedContent, CompletionStage<T>> answer) {
-        Key key = new Key(id, order);
+        Key key = new Key(id, request);
         CompletionStage<FetchedContent> content = id.isEmpty() || waiting.size() >= COUNT_MAX
                 ? fetch.get()
                 : waiting.computeIfAbsent(key, absent -> fetch.get());

@@ -15,10 +15,10 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 
 /**
- * Passes messages of a WebSocket on, and when nobody wants them any more reads and drops the rest until the peer closes.
- * Messages left unread would stop Pekko HTTP from seeing the peer's close, and make the kernel reset the connection in
- * the end; a reset can destroy the last words on their way to the peer. Who does not read these is read no longer than a
- * bound: Pekko HTTP waits for its close only once they are sent.
+ * Forwards the messages of a WebSocket. After downstream cancels, it discards them until the peer closes. Unread
+ * messages would hide the peer's close from Pekko HTTP and make the kernel reset the connection, which can destroy the
+ * final message on its way to the peer. Draining has a timeout, because Pekko HTTP starts waiting for the close only
+ * after that message has been sent.
  */
 final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
     private static final String END = "end";
@@ -27,15 +27,15 @@ final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
     private final Outlet<Message> out = Outlet.create("HearOut.out");
     private final FlowShape<Message, Message> shape = FlowShape.of(in, out);
     private final Materializer materializer;
-    private final Duration atMost;
+    private final Duration timeout;
 
     /**
-     * @param materializer reads parts of dropped messages
-     * @param atMost how long it reads what nobody wants
+     * @param materializer consumes the parts of discarded messages
+     * @param timeout how long to drain
      */
-    WebSocketDrain(Materializer materializer, Duration atMost) {
+    WebSocketDrain(Materializer materializer, Duration timeout) {
         this.materializer = materializer;
-        this.atMost = atMost;
+        this.timeout = timeout;
     }
 
     @Override
@@ -67,7 +67,7 @@ final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
 
                     @Override
                     public void onDownstreamFinish(Throwable cause) {
-                        scheduleOnce(END, atMost);
+                        scheduleOnce(END, timeout);
                         if (!hasBeenPulled(in)) {
                             pull(in);
                         }
@@ -82,7 +82,7 @@ final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
         };
     }
 
-    /** Reads a message that nobody wants, all of it. */
+    /** Consumes and discards a message. */
     static void drop(Message message, Materializer materializer) {
         if (!message.isStrict()) {
             if (message.isText()) {

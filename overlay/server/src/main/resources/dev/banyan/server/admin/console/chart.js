@@ -25,7 +25,7 @@ export class Traffic {
         this.takes = h("b");
         this.when = h("span");
         this.node = h("span");
-        element.append(h("p", {}, this.node, " sends ", this.sends, " and takes ", this.takes, this.when));
+        element.append(h("p", {}, this.node, " sends ", this.sends, " and receives ", this.takes, this.when));
         new ResizeObserver(() => this.#plot?.setSize({ width: element.clientWidth, height: HEIGHT })).observe(element);
         dark.addEventListener("change", () => this.#begin());
     }

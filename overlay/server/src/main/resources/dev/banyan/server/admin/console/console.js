@@ -38,8 +38,8 @@ async function begin() {
 }
 
 function closed(error) {
-    const next = h("p", {}, "Run ", h("code", {}, "banyan console"), " on the machine of the node, and open the address that it prints.");
-    const why = code && error instanceof Refused ? error.message : "This page has no session with the node.";
+    const next = h("p", {}, "Run ", h("code", {}, "banyan console"), " on the node's host, and open the URL that it prints.");
+    const why = code && error instanceof Refused ? error.message : "You are not signed in.";
     document.body.replaceChildren(h("section", { id: "closed" }, h("h1", {}, "Banyan"), h("p", {}, why), next));
 }
 
@@ -64,7 +64,7 @@ function open({ readOnly }) {
                 setTimeout(() => (trouble.hidden = silentSince === null), 8000);
             } else {
                 silentSince ??= new Date();
-                say(trouble, `The node has not answered since ${format.time(silentSince)}. This page goes on asking.`);
+                say(trouble, `The node has not responded since ${format.time(silentSince)}. Retrying.`);
                 trouble.hidden = false;
                 console.error(error);
             }
@@ -135,10 +135,10 @@ function open({ readOnly }) {
                 `group ${status.group}`,
                 members ? format.count(members, "member", "members") : "",
                 group.lost.length ? `${group.lost.length} unreachable` : "",
-                `runs for ${format.longTime(Math.floor(status.uptimeSeconds))}`,
-                status.place.attached ? "" : "looks for a parent",
+                `up ${format.longTime(Math.floor(status.uptimeSeconds))}`,
+                status.place.attached ? "" : "looking for a parent",
                 state,
-                readOnly ? "read only" : "",
+                readOnly ? "read-only" : "",
             ]
                 .filter(Boolean)
                 .join(" · "),
@@ -152,8 +152,8 @@ function open({ readOnly }) {
         tree.update(group);
         place.tree(group);
         const apart = [
-            group.adrift.length ? `Under no root: ${group.adrift.map((m) => m.name).join(", ")}` : "",
-            group.silent.length ? `No answer from: ${group.silent.join(", ")}` : "",
+            group.adrift.length ? `Not connected to a root: ${group.adrift.map((m) => m.name).join(", ")}` : "",
+            group.silent.length ? `No response from: ${group.silent.join(", ")}` : "",
             group.lost.length ? `Unreachable: ${group.lost.map((m) => `${m.name} (since ${format.time(m.since)})`).join(", ")}` : "",
         ];
         say(at("apart"), apart.filter(Boolean).join(". "));

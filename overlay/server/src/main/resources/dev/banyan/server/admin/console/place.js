@@ -18,8 +18,8 @@ export class PlaceView {
         this.place = h("p", { className: "lead" });
         this.reason = h("p", { className: "reason" });
         this.facts = h("dl");
-        this.options = new Table([["weighed"], ["round trip", "figure"], ["to root", "figure"], ["cost", "figure"], [""]]);
-        this.hint = h("p", { className: "quiet" }, "Choose a node in the tree to see why it is where it is.");
+        this.options = new Table([["candidate"], ["round trip", "figure"], ["from root", "figure"], ["cost", "figure"], [""]]);
+        this.hint = h("p", { className: "quiet" }, "Select a node in the tree to see why it chose its parent.");
         this.about = h("div", { hidden: true }, this.heading, this.place, this.reason, this.options.element, this.facts);
         this.element = h("div", {}, this.hint, this.about);
         this.options.element.hidden = true;
@@ -47,10 +47,10 @@ export class PlaceView {
         const facts = member
             ? [
                   ["children", `${member.children.length} of ${member.fanOut}`],
-                  ["from its parent", member.parent === null ? "–" : format.bytes(member.sentDown ?? 0)],
-                  ["round trip to its parent", member.parent === null ? "–" : format.millis(member.rttMillis)],
+                  ["received from parent", member.parent === null ? "–" : format.bytes(member.sentDown ?? 0)],
+                  ["round trip to parent", member.parent === null ? "–" : format.millis(member.rttMillis)],
               ]
-            : [["state", group.silent.includes(name) ? "does not answer" : "not in the group now"]];
+            : [["state", group.silent.includes(name) ? "not responding" : "not in the group"]];
         this.facts.replaceChildren(...facts.flatMap(([what, value]) => [h("dt", {}, what), h("dd", {}, value)]));
     }
 
@@ -68,10 +68,10 @@ export class PlaceView {
         }
         if (name !== this.#name) return;
         if (!change) {
-            say(this.place, "has no place in the tree yet");
+            say(this.place, "has not joined the tree yet");
             return;
         }
-        const where = change.kind === "ORPHANED" ? "looks for a parent" : change.to ? `is below ${change.to}` : "is the root";
+        const where = change.kind === "ORPHANED" ? "has had no parent" : change.to ? `has been a child of ${change.to}` : "has been the root";
         say(this.place, `${where} since ${format.time(change.at)}`);
         const why = because(change);
         say(this.reason, why ? `because ${why}` : "");
@@ -81,7 +81,7 @@ export class PlaceView {
             rttMillis: change.rttMillis,
             delayToRootMillis: change.delayToRootMillis,
             costMillis: reason.costMillis,
-            detail: "the parent",
+            detail: "chosen",
         };
         this.options.rows(parent ? [parent, ...reason.turnedDown] : [], (o) => o.member, (o) => [
             [o.member, o === parent ? "name chosen" : "name"],

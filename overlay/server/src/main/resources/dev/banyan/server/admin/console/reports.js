@@ -9,9 +9,9 @@ const JOURNAL_LINES = 200;
 
 export class TopicsView {
     title = "Topics";
-    none = h("p", { className: "quiet" }, "Nobody uses a topic.");
-    table = new Table([["topic"], ["publishers", "figure"], ["subscribers", "figure"], ["messages", "figure"], ["behind", "figure"]]);
-    slow = new Table([["too slow"], ["topic"], ["", "figure"]]);
+    none = h("p", { className: "quiet" }, "No topics.");
+    table = new Table([["topic"], ["publishers", "figure"], ["subscribers", "figure"], ["messages", "figure"], ["backlog", "figure"]]);
+    slow = new Table([["slow member"], ["topic"], ["", "figure"]]);
     element = h("div", {}, this.none, this.table.element, this.slow.element);
 
     async poll() {
@@ -34,7 +34,7 @@ export class TopicsView {
 
 export class StateView {
     title = "State";
-    none = h("p", { className: "quiet" }, "No member has written a value.");
+    none = h("p", { className: "quiet" }, "No state tables.");
     choice = h("select", { ariaLabel: "Table" });
     table = new Table([["member"], ["value"], ["written", "figure"]]);
     element = h("div", {}, this.none, this.choice, this.table.element);
@@ -60,8 +60,8 @@ export class StateView {
 }
 
 export class JournalView {
-    title = "Journal";
-    none = h("p", { className: "quiet" }, "Nothing has happened yet.");
+    title = "Events";
+    none = h("p", { className: "quiet" }, "No events yet.");
     lines = h("ol", { className: "journal" });
     element = h("div", {}, this.none, this.lines);
 
@@ -88,9 +88,9 @@ export class JournalView {
 }
 
 const LIMITS = [
-    ["up", "upBitsPerSecond", "Sends of all files"],
-    ["down", "downBitsPerSecond", "Takes of all files"],
-    ["source", "sourceBitsPerSecond", "Sends of its own files"],
+    ["up", "upBitsPerSecond", "Upload"],
+    ["down", "downBitsPerSecond", "Download"],
+    ["source", "sourceBitsPerSecond", "Upload as source"],
 ];
 
 export class LimitsView {
@@ -117,7 +117,7 @@ export class LimitsView {
             return { field, now, form };
         });
         this.element.append(
-            h("p", { className: "quiet" }, "What this node may send and take, until it ends. Its configuration has the limits for its next start."),
+            h("p", { className: "quiet" }, "Bandwidth limits for this node's transfers. Changes last until it restarts; the configuration sets the initial values."),
             ...this.rows.map((row) => row.form),
             this.error,
         );

@@ -20,7 +20,7 @@ export async function send(file, progress) {
         };
         socket.onclose = () => {
             open = false;
-            reject(new Error("the node has closed the connection before it had the file"));
+            reject(new Error("the node closed the connection during the upload"));
         };
     });
     // It may fail before anybody waits for it.
@@ -73,7 +73,7 @@ export class Sender {
         for (const file of [...files]) {
             try {
                 await send(file, (sent) =>
-                    say(this.state, `${file.name}: ${format.share(Math.max(0, sent), file.size)} of ${format.bytes(file.size)} at the node`),
+                    say(this.state, `${file.name}: ${format.share(Math.max(0, sent), file.size)} of ${format.bytes(file.size)} uploaded`),
                 );
                 say(this.state, "");
             } catch (error) {

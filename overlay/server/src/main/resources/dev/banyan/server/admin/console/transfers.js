@@ -10,15 +10,15 @@ const SHOWN_MAX = 50;
 const WATCHED_MAX = 4;
 
 const MEMBER_STATES = {
-    WAITING: "not begun",
+    WAITING: "waiting",
     RECEIVING: "",
-    VERIFIED: "has it",
+    VERIFIED: "verified",
     FAILED: "failed",
-    GONE: "gone",
+    GONE: "unreachable",
     LEFT: "left",
     CANCELLED: "cancelled",
 };
-const OUTCOMES = { COMPLETE: "complete", PARTIAL: "some do not have it", NOBODY: "there was nobody", CANCELLED: "cancelled", FAILED: "failed" };
+const OUTCOMES = { COMPLETE: "complete", PARTIAL: "partial", NOBODY: "no recipients", CANCELLED: "cancelled", FAILED: "failed" };
 
 const byName = new Intl.Collator("en", { numeric: true });
 const runs = (transfer) => transfer.outcome === null;
@@ -53,7 +53,7 @@ export class TransfersView {
     constructor(send, readOnly, report) {
         this.readOnly = readOnly;
         this.report = report;
-        this.none = h("p", { className: "quiet" }, "No file has been sent yet.");
+        this.none = h("p", { className: "quiet" }, "No transfers yet.");
         this.items = h("ul", { className: "transfers" });
         this.older = h("p", { className: "quiet" });
         this.element = h("div", {}, send, this.none, this.items, this.older);
@@ -69,7 +69,7 @@ export class TransfersView {
         const known = await Promise.all(wanted.map((t) => ask(`/v1/transfers/${t.id}/members`).catch(() => null)));
         this.#members = new Map(known.filter(Boolean).map((found) => [found.transfer.id, found]));
         this.none.hidden = transfers.length > 0;
-        say(this.older, transfers.length > SHOWN_MAX ? `and ${transfers.length - SHOWN_MAX} older ones` : "");
+        say(this.older, transfers.length > SHOWN_MAX ? `and ${transfers.length - SHOWN_MAX} older transfers` : "");
         list(this.items, transfers.slice(0, SHOWN_MAX), (t) => t.id, (t) => this.#create(t), (item, t) => this.#update(item, t));
         return [...this.#members.values()].filter(({ transfer }) => runs(transfer) && isOwn(transfer));
     }
@@ -123,7 +123,7 @@ export class TransfersView {
         const [toggle, more] = item.children;
         const [name, size, progress, state] = toggle.children;
         say(name, transfer.fileName + (transfer.directory ? "/" : ""));
-        say(size, transfer.rollback ? "rollback" : transfer.growing ? "still growing" : format.bytes(transfer.fileBytes));
+        say(size, transfer.rollback ? "rollback" : transfer.growing ? "streaming" : format.bytes(transfer.fileBytes));
         const [part, whole] = done(transfer);
         bar(progress, part, whole);
         progress.hidden = !runs(transfer);
@@ -141,7 +141,7 @@ export class TransfersView {
         const { hooksFailed = 0, hooksRunning = 0 } = transfer.receivers ?? {};
         const hooks = [hooksFailed && `hook failed on ${hooksFailed}`, hooksRunning && `hook running on ${hooksRunning}`, hookText(transfer)].filter(Boolean);
         let words = [OUTCOMES[transfer.outcome] ?? transfer.outcome, have];
-        if (runs(transfer)) words = [format.share(part, whole), have && `${have} have it`];
+        if (runs(transfer)) words = [format.share(part, whole), have && `${have} verified`];
         else if (transfer.outcome === "COMPLETE" && hooks.length) words = [have ? `delivered to ${have}` : "delivered"];
         return [...words, ...hooks].filter(Boolean).join(", ");
     }

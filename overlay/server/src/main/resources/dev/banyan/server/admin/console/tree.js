@@ -49,7 +49,7 @@ export class TreeView {
         this.flows = [1, 2, 3, 4].map((i) => svg("path", `flow flow-${i}`));
         this.way = svg("path", "way");
         this.edges.append(this.lines, ...this.flows, this.way);
-        this.plane = h("div", { className: "plane", role: "tree", ariaLabel: "Members by their place in the tree" });
+        this.plane = h("div", { className: "plane", role: "tree", ariaLabel: "The group's tree" });
         pane.append(this.edges, this.plane);
         pane.addEventListener("scroll", () => this.#draw(), { passive: true });
         pane.addEventListener("keydown", (event) => this.#onKey(event));

@@ -4,21 +4,21 @@ const KINDS = {
     ORPHANED: (e) => `lost parent ${e.from}`,
     CHILD_ATTACHED: (e) => `child ${e.to} attached`,
     CHILD_DETACHED: (e) => `child ${e.to} detached`,
-    CHILD_SUSPECTED: (e) => `child ${e.to} is silent`,
-    CHILD_RECOVERED: (e) => `child ${e.to} is heard again`,
-    ROOT_CHANGED: (e) => `root ${e.to}`,
-    TREE_IMPAIRED: (e) => `the tree is worse than it could be because of ${e.to}`,
-    MISSED: () => "entries missing here",
-    RECEIVER_DEMOTED: (e) => `not waited for any more: ${e.to}`,
-    RECEIVER_BLOCKS: (e) => `all wait for ${e.to}`,
-    SUBSCRIBER_CUT: () => "subscriber disconnected, too slow",
-    DEMOTED_HERE: (e) => `${e.from} waits for this node no more`,
-    LIVE_REFUSED: () => "no room",
-    CONTROL_LOST: () => "excluded from the cluster",
-    CONTROL_RESTORED: () => "member of the cluster again",
-    GROUP_REBUILT: () => "group built anew",
+    CHILD_SUSPECTED: (e) => `child ${e.to} is unresponsive`,
+    CHILD_RECOVERED: (e) => `child ${e.to} recovered`,
+    ROOT_CHANGED: (e) => `root is now ${e.to}`,
+    TREE_IMPAIRED: (e) => `tree degraded by ${e.to}`,
+    MISSED: () => "gap in the event log",
+    RECEIVER_DEMOTED: (e) => `demoted slow receiver ${e.to}`,
+    RECEIVER_BLOCKS: (e) => `blocked by slow receiver ${e.to}`,
+    SUBSCRIBER_CUT: () => "disconnected a slow subscriber",
+    DEMOTED_HERE: (e) => `demoted as a slow receiver by ${e.from}`,
+    LIVE_REFUSED: () => "topic limit reached",
+    CONTROL_LOST: () => "evicted from the cluster",
+    CONTROL_RESTORED: () => "rejoined the cluster",
+    GROUP_REBUILT: () => "group restarted",
     PARENT_CHANGED: (e) => {
-        if (e.from && e.from === e.to) return `parent ${e.to} heard again`;
+        if (e.from && e.from === e.to) return `parent ${e.to} recovered`;
         if (!e.to) return e.from ? `parent ${e.from} → none, this node is the root` : "root of the tree";
         return `parent ${e.from ? `${e.from} → ` : ""}${e.to}`;
     },
@@ -27,13 +27,13 @@ const KINDS = {
 const CAUSES = {
     JOINED: () => "",
     PARENT_LOST: (e) => (e.from === e.to ? "" : `${e.from} was lost`),
-    BEACON_LOST: (e) => `no word of the root came through ${e.from}`,
-    CYCLE: (e) => `${e.from} was below this node`,
-    CLOSER: () => "nearer to the root",
-    DISPLACED: (e) => `${e.from} made room for another`,
-    EXCHANGED: () => "changed places with another node",
+    BEACON_LOST: (e) => `no root heartbeat through ${e.from}`,
+    CYCLE: (e) => `${e.from} was a descendant of this node`,
+    CLOSER: () => "closer to the root",
+    DISPLACED: (e) => `displaced from ${e.from} by another node`,
+    EXCHANGED: () => "swapped positions with another member",
     PARENT_LEFT: (e) => `${e.from} left the group`,
-    BETTER_ROOT: () => "the tree has another root",
+    BETTER_ROOT: () => "the root changed",
 };
 
 /** What happened. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Directories and their versions over the admin interface. */
+/** Directories and their versions over the admin API. */
 class AdminDirectoriesTest {
     private static AdminNode node;
 

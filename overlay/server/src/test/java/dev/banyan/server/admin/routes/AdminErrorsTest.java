@@ -88,7 +88,7 @@ class AdminErrorsTest {
         String answer = node.raw(
                 "GET /v1/status HTTP/1.1", "Host: " + host + ":80", "Authorization: Bearer guess", "Connection: close");
         assertThat(answer).startsWith("HTTP/1.1 403 ");
-        assertThat(sentence(answer)).contains("banyan.admin.host");
+        assertThat(message(answer)).contains("banyan.admin.host");
         assertNothingCalled();
     }
 
@@ -114,10 +114,10 @@ class AdminErrorsTest {
     void refusesARequestThatNamesTwoHostsOrNone() throws Exception {
         String two = node.raw("GET http://evil.example/health HTTP/1.1", "Host: 127.0.0.1", "Connection: close");
         assertThat(two).startsWith("HTTP/1.1 400 ");
-        sentence(two);
+        message(two);
         String none = node.raw("GET /health HTTP/1.1", "Connection: close");
         assertThat(none).startsWith("HTTP/1.1 400 ");
-        sentence(none);
+        message(none);
         assertThat(node.raw("GET http://evil.example/health HTTP/1.1", "Host: evil.example", "Connection: close"))
                 .startsWith("HTTP/1.1 403 ");
         assertNothingCalled();
@@ -206,8 +206,8 @@ class AdminErrorsTest {
                 "[\"/etc/passwd\"]                       | not a JSON object",
                 "null                                    | not a JSON object",
                 "{}                                      | no field 'file'",
-                "{\"file\": 5}                           | not a text",
-                "{\"file\": null}                        | not a text",
+                "{\"file\": 5}                           | must be a string",
+                "{\"file\": null}                        | must be a string",
                 "{\"file\": \"/a\", \"group\": \"main\"} | 'group'",
                 "{\"file\": \"/a\", \"file\": \"/b\"}    | Duplicate",
                 "{\"file\": \"/a\"} {}                   | not JSON",
@@ -217,12 +217,12 @@ class AdminErrorsTest {
                 "{\"file\": \"/srv/..\"}                 | '..'",
                 "{\"file\": \"/srv/\\u0000\"}            | not a path",
                 "{\"file\": \"/srv/\\ud800\"}            | not a path",
-                "{\"file\": \"/a\", \"limit\": 5}        | not a text",
+                "{\"file\": \"/a\", \"limit\": 5}        | must be a string",
                 "{\"file\": \"/a\", \"limit\": \"fast\"} | 'fast'",
                 "{\"file\": \"/a\", \"limit\": \"2tbit\"} | 1000000000000",
-                "{\"file\": \"/a\", \"to\": \"b\"}        | not a list of names",
-                "{\"file\": \"/a\", \"to\": []}           | not a list of names",
-                "{\"file\": \"/a\", \"to\": [\"b\", 5]}   | not a text",
+                "{\"file\": \"/a\", \"to\": \"b\"}        | a non-empty list of names",
+                "{\"file\": \"/a\", \"to\": []}           | a non-empty list of names",
+                "{\"file\": \"/a\", \"to\": [\"b\", 5]}   | only strings",
                 "{\"file\": \"/a\", \"to\": [\"b\", \"\"]}  | empty name"
             })
     void namesWhatIsWrongWithAFileToSend(String body, String named) throws Exception {
@@ -251,8 +251,8 @@ class AdminErrorsTest {
                 "''                     | no body",
                 "{}                     | no limit",
                 "{\"up\": \"fast\"}     | 'fast'",
-                "{\"down\": \"2tbit\"}  | 'down' is no limit: a limit must be 0 (none) to 1000000000000",
-                "{\"source\": 5}        | not a text",
+                "{\"down\": \"2tbit\"}  | 'down' is not a valid limit: a limit must be 0 (none) to 1000000000000",
+                "{\"source\": 5}        | must be a string",
                 "{\"uplink\": \"1mbit\"} | 'uplink'"
             })
     void namesWhatIsWrongWithLimitsOfTheNode(String body, String named) throws Exception {
@@ -312,7 +312,7 @@ class AdminErrorsTest {
         node.backend.status =
                 () -> CompletableFuture.failedFuture(new IllegalStateException("secret (expected in this test)"));
         HttpResponse<String> answer = node.get("/v1/status");
-        assertRefused(answer, 503, "its log says why");
+        assertRefused(answer, 503, "check the node's log");
         assertThat(answer.body()).doesNotContain("secret").doesNotContain("Exception");
     }
 
@@ -322,7 +322,7 @@ class AdminErrorsTest {
             throw new IllegalStateException("secret (expected in this test)");
         };
         HttpResponse<String> answer = node.post("/v1/send", "{\"file\": \"/srv/a.tar\"}");
-        assertRefused(answer, 500, "its log says more");
+        assertRefused(answer, 500, "see the node's log");
         assertThat(answer.body()).doesNotContain("secret").doesNotContain("Exception");
     }
 
@@ -337,7 +337,7 @@ class AdminErrorsTest {
     void answersWhatIsNoRequestInTheSameForm(int status, String line) throws Exception {
         String answer = node.raw(line, "Host: 127.0.0.1", node.bearer(), "Connection: close");
         assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
-        sentence(answer);
+        message(answer);
         assertNothingCalled();
     }
 
@@ -345,17 +345,17 @@ class AdminErrorsTest {
     void refusesAnAddressAndHeadersThatAreTooLong() throws Exception {
         String address = node.raw("GET /" + "a".repeat(10_000) + " HTTP/1.1", "Host: 127.0.0.1", node.bearer());
         assertThat(address).startsWith("HTTP/1.1 414 ");
-        sentence(address);
+        message(address);
         String header =
                 node.raw("GET /v1/status HTTP/1.1", "Host: 127.0.0.1", "X: " + "a".repeat(100_000), node.bearer());
         assertThat(header).startsWith("HTTP/1.1 431 ");
-        sentence(header);
+        message(header);
         String[] many = new String[200];
         Arrays.fill(many, "X: y");
         String headers =
                 node.raw("GET /v1/status HTTP/1.1", "Host: 127.0.0.1", String.join("\r\n", many), node.bearer());
         assertThat(headers).startsWith("HTTP/1.1 4");
-        sentence(headers);
+        message(headers);
         assertNothingCalled();
     }
 
@@ -390,7 +390,7 @@ class AdminErrorsTest {
     }
 
     /** What a raw answer says. */
-    private static String sentence(String answer) {
+    private static String message(String answer) {
         assertThat(answer).contains("Content-Type: application/json", "Cache-Control: no-store");
         return AdminNode.json(answer.substring(answer.indexOf("\r\n\r\n") + 4))
                 .get("error")

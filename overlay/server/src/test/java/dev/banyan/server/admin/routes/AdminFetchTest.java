@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Content from outside the group, ordered through the admin interface. */
+/** Content from outside the group, ordered through the admin API. */
 class AdminFetchTest {
     private static AdminNode node;
 

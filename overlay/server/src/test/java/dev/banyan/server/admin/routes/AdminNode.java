@@ -12,6 +12,7 @@ import dev.banyan.server.admin.AdminToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** An admin interface with a fake node behind it, and clients that ask it. */
+/** An admin API with a fake node behind it, and clients that ask it. */
 final class AdminNode implements AutoCloseable {
     static final int REQUEST_LIMIT = 2048;
     static final int STREAM_LIMIT = 32;
@@ -134,7 +135,7 @@ final class AdminNode implements AutoCloseable {
     }
 
     private static String raw(int port, byte[] bytes) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write(bytes);
             socket.getOutputStream().flush();

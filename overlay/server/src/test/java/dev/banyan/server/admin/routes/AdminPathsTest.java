@@ -106,7 +106,7 @@ class AdminPathsTest {
         assertReport(node.get("/v1/members/node-4/why"), new WhyReport("node-4", FakeBackend.ENTRY));
         HttpResponse<String> unknown = node.get("/v1/members/no%20one/why");
         assertThat(unknown.statusCode()).isEqualTo(404);
-        assertThat(unknown.body()).contains("no member 'no one'", "banyan members");
+        assertThat(unknown.body()).contains("unknown member 'no one'", "banyan members");
     }
 
     @Test
@@ -131,7 +131,7 @@ class AdminPathsTest {
         assertReport(node.get("/v1/transfers/" + FakeBackend.ID + "/members"), FakeBackend.MEMBERS);
         HttpResponse<String> unknown = node.get("/v1/transfers/node-1/17/9/members");
         assertThat(unknown.statusCode()).isEqualTo(404);
-        assertThat(unknown.body()).contains("no transfer node-1/17/9", "GET /v1/transfers");
+        assertThat(unknown.body()).contains("unknown transfer node-1/17/9", "GET /v1/transfers");
         assertThat(node.backend.calls).containsExactly("members " + FakeBackend.ID, "members node-1/17/9");
     }
 

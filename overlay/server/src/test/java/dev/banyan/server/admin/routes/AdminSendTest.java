@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Content that is handed over through the admin interface. */
+/** Content that is handed over through the admin API. */
 class AdminSendTest {
     private static final String END = "{\"end\":true}";
 
@@ -122,7 +122,7 @@ class AdminSendTest {
     @ParameterizedTest
     @CsvSource({
         "/v1/send, is missing",
-        "/v1/send?name=a&limit=much, is no limit",
+        "/v1/send?name=a&limit=much, is not a valid limit",
         "/v1/send?name=a&for=b, unknown parameter 'for'",
         "/v1/send?name=a&to=, empty name",
         "/v1/send?name=a, WebSocket"

@@ -49,7 +49,7 @@ class AdminServerTest {
                     .hasMessageContaining("127.0.0.1:" + taken.getLocalPort())
                     .hasMessageContaining("banyan.admin.port")
                     .hasMessageContaining("Address already in use")
-                    .hasMessageContaining("another process may use the port");
+                    .hasMessageContaining("check that the port is free");
         }
     }
 
@@ -68,13 +68,13 @@ class AdminServerTest {
         HttpResponse<String> answer = node.get("/v1/status");
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(AdminNode.json(answer.body()).get("error").textValue())
-                .contains("1000 ms", "banyan.admin.request-timeout");
+                .contains("1 s", "banyan.admin.request-timeout");
     }
 
     @Test
     void doesNotWaitForABodyThatDoesNotCome() throws Exception {
         String answer = node.raw("POST /v1/send HTTP/1.1", "Host: 127.0.0.1", node.bearer(), "Content-Length: 100");
-        assertThat(answer).startsWith("HTTP/1.1 408 ").contains("{\"error\":\"the body did not arrive within 1000 ms");
+        assertThat(answer).startsWith("HTTP/1.1 408 ").contains("{\"error\":\"the body did not arrive within 1 s");
         assertThat(node.backend.calls).noneMatch(call -> call.startsWith("send"));
     }
 

@@ -185,7 +185,7 @@ class AdminTopicsTest {
         assertThat(tooLong.all()).singleElement().asString().contains("error", "1000 bytes", "banyan.live.window");
         RecordingListener text = new RecordingListener();
         socket("/v1/topics/news/publish", text).sendText("hello", true);
-        assertThat(text.all()).singleElement().asString().contains("error", "messages are binary");
+        assertThat(text.all()).singleElement().asString().contains("error", "send binary messages");
         RecordingListener failed = new RecordingListener();
         socket("/v1/topics/news/publish", failed).sendBinary(ByteBuffer.wrap(new byte[0]), true);
         assertThat(failed.all()).containsExactly("{\"error\":\"the group was left\"}");
@@ -224,7 +224,7 @@ class AdminTopicsTest {
     @ParameterizedTest
     @CsvSource({
         "/v1/topics/%20/messages, 409, ' ' is no name of a topic",
-        "/v1/topics/news/messages?from=0, 400, 'must be latest, earliest or the number of a message'",
+        "/v1/topics/news/messages?from=0, 400, 'must be latest, earliest or a positive message number'",
         "/v1/topics/news/messages?from=x, 400, was 'x'",
         "/v1/topics/news/messages?slow=no, 400, [demote; block; disconnect]",
         "/v1/topics/news/messages?to=3, 400, unknown parameter 'to'",

@@ -19,11 +19,11 @@ class RequestBodyTest {
     void everyRequestWithRecipientsTakesASelector() {
         String targets = "'to': ['a', 'role=web'], 'where': 'stage!=live'";
         assertThat(List.of(
-                        RequestBody.order(json("'file': '/app', " + targets))
+                        RequestBody.send(json("'file': '/app', " + targets))
                                 .options()
                                 .receivers(),
                         RequestBody.rollback(json(targets)).options().receivers(),
-                        RequestBody.preloadOrder(json("'url': 'http://127.0.0.1/f', " + targets))
+                        RequestBody.preload(json("'url': 'http://127.0.0.1/f', " + targets))
                                 .to()
                                 .receivers(),
                         RequestBody.question(json("'question': '', " + targets)).to()))

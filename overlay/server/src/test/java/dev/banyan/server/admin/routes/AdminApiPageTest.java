@@ -1,0 +1,93 @@
+package dev.banyan.server.admin.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.Repository;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.AdminToken;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The table of requests in the admin API reference agrees with the routes and with {@link AdminPaths}. */
+class AdminApiPageTest {
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|admin) \\|");
+    private static final String READ_TOKEN = "0123456789abcdef";
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+
+    private static AdminNode node;
+
+    /** @param access the least token that the request needs */
+    record Row(String method, String path, String access) {}
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new AdminNode(new AdminSettings(
+                "127.0.0.1",
+                0,
+                AdminNode.REQUEST_LIMIT,
+                AdminNode.TIMEOUT,
+                AdminNode.STREAM_LIMIT,
+                Optional.of(AdminToken.of(READ_TOKEN))));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.close();
+    }
+
+    static List<Row> rows() throws IOException {
+        return ROW.matcher(Files.readString(Repository.ROOT.resolve("overlay/docs/reference/admin-api.md")))
+                .results()
+                .map(row -> new Row(row.group(1), row.group(2), row.group(3)))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void aDocumentedRequestHasARouteAndNeedsTheDocumentedToken(Row row) throws Exception {
+        assertThat(status(row, node.token.digits())).isNotIn(401, 403, 404, 405);
+        assertThat(status(row, "wrong") == 401).isEqualTo(!row.access().equals("none"));
+        assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().equals("admin"));
+    }
+
+    @Test
+    void errorMessagesListTheDocumentedRequests() throws IOException {
+        assertThat(paths("GET", "none")).containsExactlyInAnyOrderElementsOf(AdminPaths.PUBLIC);
+        assertThat(paths("GET", "read")).containsExactlyInAnyOrderElementsOf(AdminPaths.READ_ONLY);
+        assertThat(paths("GET", "admin")).containsExactlyInAnyOrderElementsOf(AdminPaths.STREAMS);
+        assertThat(paths("POST", ".*")).containsExactlyInAnyOrderElementsOf(AdminPaths.COMMANDS);
+    }
+
+    private static Stream<String> paths(String method, String accessPattern) throws IOException {
+        return rows().stream()
+                .filter(row -> row.method().equals(method) && row.access().matches(accessPattern))
+                .map(Row::path);
+    }
+
+    private static int status(Row row, String token) throws Exception {
+        String path = row.path()
+                .replace("SOURCE/INCARNATION/NUMBER", FakeBackend.ID)
+                .replaceAll("NAME|TABLE|TOPIC", "node-4");
+        HttpRequest request = node.request(path)
+                .header("Authorization", "Bearer " + token)
+                .method(row.method(), HttpRequest.BodyPublishers.noBody())
+                .build();
+        // Some responses never end.
+        HttpResponse<InputStream> response = CLIENT.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        response.body().close();
+        return response.statusCode();
+    }
+}
