@@ -55,7 +55,7 @@ final class BulkCodec {
 
     /** Whether this version knows frames of that type. */
     static boolean knows(int type) {
-        return type >= HAVE && type <= PAGES_WANTED || type == CHUNK || type == HAVE_MAP;
+        return (type >= HAVE && type <= PAGES_WANTED) || type == CHUNK || type == HAVE_MAP;
     }
 
     /**

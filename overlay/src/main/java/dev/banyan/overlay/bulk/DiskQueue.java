@@ -93,7 +93,7 @@ final class DiskQueue {
         // With tasks of our own running, the first to come back tries again.
         if (running == 0 && !retryPlanned) {
             retryPlanned = true;
-            loop.schedule(
+            var unused = loop.schedule(
                     () -> {
                         retryPlanned = false;
                         handOver();

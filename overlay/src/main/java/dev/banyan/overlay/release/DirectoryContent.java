@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Set;
 
@@ -158,7 +159,7 @@ final class DirectoryContent implements SourceContent {
     static boolean isTimeOf(Instant told, Instant now) {
         return now.equals(told)
                 || CLOCKS.stream()
-                        .anyMatch(tick -> now.getNano() % tick.toNanos() == 0
+                        .anyMatch(tick -> now.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
                                 && !now.isAfter(told)
                                 && now.plus(tick).isAfter(told));
     }

@@ -56,7 +56,7 @@ final class DirectoryFinisher {
     /** Tells of a file whether it has its length and has had {@link #giveTraitsEarly} since its last write. */
     @FunctionalInterface
     interface Finished {
-        /** @param contentAt where its content begins, in bytes behind the table */
+        /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
         boolean test(ManifestEntry file, long contentAt);
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param isException whether what matches is taken after all
  */
 record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException) {
-    /** @return empty for a line without a pattern, and one that can match nothing */
+    /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
         String rest = withoutSpacesAtTheEnd(line);
         if (rest.isEmpty()) {

@@ -83,7 +83,7 @@ final class LinkCheck {
                 if (target.startsWith("/")) {
                     break; // That link is checked itself.
                 }
-                String[] names = target.split("/");
+                String[] names = target.split("/", 0);
                 for (int index = names.length - 1; index >= 0; index--) {
                     rest.addFirst(names[index]);
                 }

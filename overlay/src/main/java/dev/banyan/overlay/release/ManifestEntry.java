@@ -17,10 +17,17 @@ record ManifestEntry(
         Kind kind, String path, int mode, Instant modified, long sizeBytes, String target, String owner, String group) {
     /** What it is; the order is that of the numbers in the table. */
     enum Kind {
-        DIRECTORY,
-        FILE,
-        SYMBOLIC_LINK,
-        HARD_LINK
+        DIRECTORY(0),
+        FILE(1),
+        SYMBOLIC_LINK(2),
+        HARD_LINK(3);
+
+        /** Identifies the kind in a manifest, and is its index in {@link #values}. */
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
     }
 
     /** The path of the directory that it is in. */

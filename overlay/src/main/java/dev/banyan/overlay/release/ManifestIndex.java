@@ -16,8 +16,10 @@ final class ManifestIndex {
     @FunctionalInterface
     interface Piece {
         /**
-         * @param filePosition where it begins in the file
-         * @param offset where it begins in the range that was asked for
+         * Receives the part of a range that lies in one file.
+         *
+         * @param filePosition start of the part in the file
+         * @param offset start of the part in the requested range
          * @param length in bytes, above 0
          */
         void take(ManifestEntry file, long filePosition, int offset, int length) throws IOException;

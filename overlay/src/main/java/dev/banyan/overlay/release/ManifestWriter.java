@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.HexFormat;
 
 /**
@@ -36,13 +37,14 @@ final class ManifestWriter {
 
     void add(ManifestEntry entry) throws IOException {
         int shared = count % BLOCK == 0 ? 0 : shared(previous, entry.path());
-        buffer.writeByte(entry.kind().ordinal());
+        buffer.writeByte(entry.kind().code);
         number(shared);
         text(entry.path().substring(shared));
         number(entry.mode() + 1);
-        long seconds = entry.modified().getEpochSecond();
-        number(seconds << 1 ^ seconds >> Long.SIZE - 1);
-        number(entry.modified().getNano());
+        Instant modified = entry.modified();
+        long seconds = modified.getEpochSecond();
+        number((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
+        number(modified.getNano());
         switch (entry.kind()) {
             case DIRECTORY -> {}
             case FILE -> number(entry.sizeBytes());
@@ -74,7 +76,7 @@ final class ManifestWriter {
     private void number(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
-            buffer.writeByte((int) (rest & 0x7F | 0x80));
+            buffer.writeByte((int) ((rest & 0x7F) | 0x80));
             rest >>>= 7;
         }
         buffer.writeByte((int) rest);

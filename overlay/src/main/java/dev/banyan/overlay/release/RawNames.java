@@ -74,7 +74,7 @@ final class RawNames {
             uri.append('/');
         }
         for (byte b : bytes) {
-            boolean plain = b == '/' || b >= '0' && b <= '9' || b >= 'A' && b <= 'Z' || b >= 'a' && b <= 'z';
+            boolean plain = b == '/' || (b >= '0' && b <= '9') || (b >= 'A' && b <= 'Z') || (b >= 'a' && b <= 'z');
             if (plain) {
                 uri.append((char) b);
             } else {

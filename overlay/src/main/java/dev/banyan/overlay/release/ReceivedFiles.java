@@ -6,7 +6,6 @@ import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.release.core.FileOrder;
-import dev.banyan.overlay.release.core.FileOrder.Key;
 import dev.banyan.overlay.release.core.FileOrder.Outcome;
 import java.io.File;
 import java.io.IOException;
@@ -39,7 +38,7 @@ public final class ReceivedFiles {
 
     // Guarded by this object, which is never held during disk work.
     private final FileOrder order;
-    private final Map<Key, HookRun> hooks = new HashMap<>();
+    private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
     private long lastNumber;
 
     /**
@@ -66,9 +65,9 @@ public final class ReceivedFiles {
     /** A file that addresses this member is on offer until {@link Delivery#ended}. Does not block. */
     public Delivery announced(String group, Path directory, TransferHeader header) {
         // Not resolved as a path, because the store has yet to check the name.
-        Key key = new Key(
+        FileOrder.Key key = new FileOrder.Key(
                 header.id().toString(), directory.toAbsolutePath().normalize() + File.separator + header.fileName());
-        List<Key> superseded;
+        List<FileOrder.Key> superseded;
         synchronized (this) {
             superseded = order.announced(key, group, header.stamp().millis());
         }
@@ -76,18 +75,18 @@ public final class ReceivedFiles {
         return new Delivery(key);
     }
 
-    private synchronized Optional<Outcome> outcome(Key key) {
+    private synchronized Optional<Outcome> outcome(FileOrder.Key key) {
         return order.outcome(key);
     }
 
-    private Object lockOf(Key key) {
+    private Object lockOf(FileOrder.Key key) {
         return nameLocks.get(Math.floorMod(key.target().hashCode(), NAME_LOCKS));
     }
 
     /** Stores what is known of a transfer now, and deletes the receipts that this displaces. */
-    private void store(Key key) {
+    private void store(FileOrder.Key key) {
         write(key);
-        List<Key> evicted;
+        List<FileOrder.Key> evicted;
         synchronized (this) {
             evicted = order.evict();
             evicted.forEach(hooks::remove);
@@ -95,13 +94,13 @@ public final class ReceivedFiles {
         receipts.ifPresent(stored -> evicted.forEach(stored::delete));
     }
 
-    private void write(Key key) {
+    private void write(FileOrder.Key key) {
         synchronized (lockOf(key)) {
             receipts.ifPresent(stored -> receipt(key).ifPresent(stored::write));
         }
     }
 
-    private synchronized Optional<StoredOutcome> receipt(Key key) {
+    private synchronized Optional<StoredOutcome> receipt(FileOrder.Key key) {
         return order.outcome(key)
                 .map(outcome -> new StoredOutcome(
                         StoredOutcome.FORMAT,
@@ -130,12 +129,12 @@ public final class ReceivedFiles {
 
     /** One transfer of a file to this member. A repeat is admitted only to compare an unmodified file and serve it to other members. */
     public final class Delivery implements CommitGuard {
-        private final Key key;
+        private final FileOrder.Key key;
         private final AtomicBoolean over = new AtomicBoolean();
         private volatile boolean repeat;
         private volatile boolean hookDue;
 
-        private Delivery(Key key) {
+        private Delivery(FileOrder.Key key) {
             this.key = key;
         }
 

@@ -84,8 +84,8 @@ final class VersionLayout {
     /** Where new versions go. */
     private Path home() throws IOException {
         boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
-                || isDirectory(visible)
-                        && list(visible, named(OTHER_THAN_NEW_STATE)).isEmpty();
+                || (isDirectory(visible)
+                        && list(visible, named(OTHER_THAN_NEW_STATE)).isEmpty());
         return isFree || isMarked(visible) ? visible : hidden;
     }
 

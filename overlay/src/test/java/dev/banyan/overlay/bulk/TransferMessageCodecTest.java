@@ -141,9 +141,9 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
         byte[] bytes = codec.encode(new TransferMessage.Announce(
                 header, false, true, TransferLimit.NONE, Optional.of(new InlineContent(new byte[] {77}))));
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
-        // In CBOR 0x41 is a string of one byte and 0x40 one of none.
-        assertThat(text).containsOnlyOnce("\u0041\u004d");
-        String bad = text.replace("\u0041\u004d", "\u0040");
+        // In CBOR 0x41 ('A') starts a string of one byte, and 0x40 ('@') is the empty string.
+        assertThat(text).containsOnlyOnce("AM");
+        String bad = text.replace("AM", "@");
         assertThatThrownBy(() -> codec.decode(bad.getBytes(StandardCharsets.ISO_8859_1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("inline content must not be empty");

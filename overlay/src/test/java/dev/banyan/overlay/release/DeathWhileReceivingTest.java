@@ -107,6 +107,7 @@ class DeathWhileReceivingTest {
     }
 
     @Test
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding only makes a switch between the two reads more likely.
     void aProgramThatResolvesTheNameOnceSeesOneVersion() throws Exception {
         Path in = Files.createDirectory(temp.resolve("in"));
         Path app = Files.createDirectory(temp.resolve("app"));

@@ -227,7 +227,7 @@ class IgnoreRulesTest {
     }
 
     private static boolean isFree(Path root, Path directory) {
-        return directory.equals(root) || !Files.isRegularFile(directory) && isFree(root, directory.getParent());
+        return directory.equals(root) || (!Files.isRegularFile(directory) && isFree(root, directory.getParent()));
     }
 
     private static void ignore(Path directory, Random random) throws IOException {

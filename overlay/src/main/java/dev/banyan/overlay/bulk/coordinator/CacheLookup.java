@@ -32,7 +32,7 @@ final class CacheLookup {
         this.effects = effects;
     }
 
-    /** Asks all members. @param askedBy the neighbour that does; null if this node decides who fetches the content */
+    /** Queries all members. {@code askedBy} is the neighbour that sent the query, or null if this node assigns the download. */
     void seek(String key, @Nullable NodeId askedBy) {
         neighbourhood.passOn(new TransferMessage.ContentSought(key), askedBy);
         effects.accept(new CoordinatorEffect.LookInStore(key));

@@ -113,7 +113,7 @@ final class FetchLeases {
 
     // ---- what this node wants
 
-    /** Clients of this node wait for the content from now on. @param mayFetch whether this node may fetch it, if the group wants that */
+    /** Registers local demand for the content. With {@code mayFetch}, this node may be chosen to download it. */
     void want(String key, boolean mayFetch, long nowNanos) {
         wanted(key, nowNanos).mayFetch |= mayFetch;
     }
@@ -239,7 +239,7 @@ final class FetchLeases {
         boolean isRepeated = first != null && first.member().equals(claim.member());
         boolean isStale = first == null || isStale(first, nowNanos);
         boolean isFull = first == null && claims.size() >= KEYS_MAX;
-        if (isFull || !isRepeated && !isStale) {
+        if (isFull || (!isRepeated && !isStale)) {
             return;
         }
         long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
@@ -281,7 +281,7 @@ final class FetchLeases {
             return;
         }
         boolean goesOn = fetch != null && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
-        if (goesOn || isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos)) {
+        if (goesOn || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos))) {
             return;
         }
         long last = Math.max(claim.stalledGrant(), fetch == null ? 0 : fetch.grant());
@@ -298,7 +298,7 @@ final class FetchLeases {
         keepers.seek(message.key(), askedBy);
     }
 
-    /** A member keeps content that another one fetches. @param via the child that tells it; null if it is this node */
+    /** A member has cached content that another one is downloading. {@code via} is the reporting child, or null for this node. */
     void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
         Fetch fetch = fetches.get(message.key());
         boolean decides = keepers.found(message, via, nowNanos);
@@ -334,7 +334,7 @@ final class FetchLeases {
                 want.grant = message.grant();
                 want.heardNanos = nowNanos;
             }
-            if (isNews || want == null && keepers.isKeptHere(message.key())) {
+            if (isNews || (want == null && keepers.isKeptHere(message.key()))) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(message.key(), message.grant()));
             }
             return;

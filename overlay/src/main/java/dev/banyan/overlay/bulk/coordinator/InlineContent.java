@@ -8,6 +8,7 @@ import java.util.Arrays;
  *
  * @param bytes at least one; not to be changed
  */
+@SuppressWarnings("ArrayRecordComponent") // The wire form is a byte string; equals and hashCode compare the bytes.
 public record InlineContent(byte[] bytes) {
     public InlineContent {
         if (bytes.length == 0) {

@@ -94,7 +94,7 @@ final class MemberResults {
         ResultEntry counting(boolean reports, MemberState unnamed) {
             ResultEntry own = report;
             ResultEntry said = word != null ? word : new ResultEntry(node, 0, unnamed);
-            if (own == null || !reports && !own.supersedes(said)) {
+            if (own == null || (!reports && !own.supersedes(said))) {
                 return said;
             }
             boolean endsUnheard =
@@ -124,7 +124,7 @@ final class MemberResults {
         this.unnamedKeepNanos = unnamedKeepNanos;
     }
 
-    /** @return whether the entry was news */
+    /** Merges an entry, and returns whether it changed the known state. */
     boolean merge(ResultEntry entry, long nowNanos) {
         String name = entry.node().name();
         if (name.equals(source.name())) {

@@ -8,6 +8,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +27,7 @@ final class MemberTracker {
     private final IncrementalWork work = new IncrementalWork();
     private long nowNanos;
     /** Not null at the root; this node included. Changes by {@link #work} alone, but for what is known of a member. */
-    private @Nullable TreeMap<NodeId, RosterMember> members;
+    private @Nullable NavigableMap<NodeId, RosterMember> members;
     /** Of {@link #members}, for plans; null until somebody needs it. */
     private @Nullable SortedMap<NodeId, RosterMember> snapshot;
     /** Whether all that the tree knew when this node became its root are among the members. */
@@ -50,7 +51,7 @@ final class MemberTracker {
     /** All members as they are now, by the word of the root, which this node is; null if it is not, or has just become so. */
     @Nullable
     SortedMap<NodeId, RosterMember> members() {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all != null && whole && snapshot == null) {
             snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
         }
@@ -64,14 +65,14 @@ final class MemberTracker {
         if (all == null || share.header.isForAll()) {
             return all;
         }
-        TreeMap<NodeId, RosterMember> takers = new TreeMap<>(all);
+        NavigableMap<NodeId, RosterMember> takers = new TreeMap<>(all);
         takers.keySet().removeIf(member -> !share.isTakenBy(member));
         return takers;
     }
 
     /** Members have asked for fetched content. */
     void joined(TransferRecord share, List<NodeId> takers) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             work.forEach(takers, member -> {
                 if (all.containsKey(member)) {
@@ -84,13 +85,13 @@ final class MemberTracker {
 
     /** Whether the member has left the group or is dead, by the word of the root, which this node is. */
     boolean isStruck(NodeId member) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         return all != null && whole && !all.containsKey(member);
     }
 
     /** Whether this node is a root, and half or more of those that the membership service names are in its tree. */
     boolean hasHalfOfGroup() {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         return all != null && arrivals.haveHalfCome(all.keySet());
     }
 
@@ -101,8 +102,8 @@ final class MemberTracker {
 
     /** The tree has told of members; the first time of all that it has. */
     void attached(List<RosterMember> attached) {
-        TreeMap<NodeId, RosterMember> known = members;
-        TreeMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
+        NavigableMap<NodeId, RosterMember> known = members;
+        NavigableMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
         if (known == null) {
             members = all;
             all.put(here.id(), here);
@@ -118,7 +119,7 @@ final class MemberTracker {
         });
     }
 
-    private void take(RosterMember member, TreeMap<NodeId, RosterMember> all) {
+    private void take(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member.id());
         if (before != null) {
             repairedNanos = nowNanos;
@@ -131,7 +132,7 @@ final class MemberTracker {
     }
 
     /** Nobody else would say what became of those that the root before has lost. */
-    private void missOthersThan(TreeMap<NodeId, RosterMember> all, TransferRecord share) {
+    private void missOthersThan(NavigableMap<NodeId, RosterMember> all, TransferRecord share) {
         work.forEach(() -> share.results.open().iterator(), member -> {
             if (!all.containsKey(member)) {
                 lost.lost(member, nowNanos);
@@ -146,7 +147,7 @@ final class MemberTracker {
      * @return whether this node is the one to know: the root
      */
     boolean missed(TransferRecord share, List<NodeId> silent) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return false;
         }
@@ -160,7 +161,7 @@ final class MemberTracker {
     }
 
     void detached(List<TreeEvent.MemberDetached> detached) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return;
         }
@@ -180,7 +181,7 @@ final class MemberTracker {
      */
     void tick(long now) {
         nowNanos = now;
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return;
         }
@@ -204,13 +205,13 @@ final class MemberTracker {
     /** The membership service has told who belongs to the group. */
     void group(List<NodeId> group) {
         arrivals.group(group);
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all != null && whole) {
             work.then(() -> transfers.all().forEach(share -> cover(share, all)));
         }
     }
 
-    private void strike(NodeId member, MemberState state, TreeMap<NodeId, RosterMember> all) {
+    private void strike(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> all) {
         lost.remove(member);
         all.remove(member);
         tell(member, state);
@@ -234,7 +235,7 @@ final class MemberTracker {
         }
     }
 
-    private void changed(TreeMap<NodeId, RosterMember> all) {
+    private void changed(NavigableMap<NodeId, RosterMember> all) {
         snapshot = null;
         for (TransferRecord share : transfers.all()) {
             share.schedule.rosterChanged();
@@ -246,7 +247,7 @@ final class MemberTracker {
      * All members are among the results now, and it is known whether the source is one. A file must not end because those who lack it are
      * not in the tree yet: a group that forms has several roots for a moment, and a new root has to be found by the members of the old one.
      */
-    private void cover(TransferRecord share, TreeMap<NodeId, RosterMember> all) {
+    private void cover(TransferRecord share, NavigableMap<NodeId, RosterMember> all) {
         if (!arrivals.areAwaited(share.header.id(), all.keySet(), nowNanos)) {
             share.results.coverRoster();
         }
@@ -266,7 +267,7 @@ final class MemberTracker {
 
     /** A transfer has begun. */
     void begun(TransferRecord share) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             work.forEach(all.keySet(), member -> tell(share, member, new MemberState.Waiting()));
             work.then(() -> cover(share, all));
@@ -275,7 +276,7 @@ final class MemberTracker {
 
     /** A member has told what it can receive and send. @return whether this node is the one to know: the root */
     boolean told(NodeId member, AccessRate rate) {
-        TreeMap<NodeId, RosterMember> all = members;
+        NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return false;
         }
@@ -283,7 +284,7 @@ final class MemberTracker {
         return true;
     }
 
-    private void told(NodeId member, AccessRate rate, TreeMap<NodeId, RosterMember> all) {
+    private void told(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member);
         if (before != null) {
             all.put(member, before.with(rate));

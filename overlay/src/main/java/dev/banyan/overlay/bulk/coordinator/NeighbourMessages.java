@@ -216,7 +216,7 @@ final class NeighbourMessages {
         private boolean knowsBetter(TransferRecord share, TransferMessage.Ended message) {
             boolean otherWay =
                     share.towardsSource().filter(way -> !way.equals(from)).isPresent();
-            return share.isSource || message.sourceGone() && otherWay;
+            return share.isSource || (message.sourceGone() && otherWay);
         }
 
         @Override

@@ -23,7 +23,7 @@ final class Neighbourhood {
         roles.put(peer, role);
     }
 
-    /** @return whether it was a neighbour */
+    /** Removes a peer, and returns whether it was a neighbour. */
     boolean remove(NodeId peer) {
         return roles.remove(peer) != null;
     }

@@ -20,8 +20,10 @@ final class PlanParts {
     }
 
     /**
-     * @param seatCount of the whole plan, by the word of who tells the part
-     * @return whether that was news; a part that overlaps another, of a plan with two sizes or numbers of stripes, is none
+     * Adds a part of the plan.
+     *
+     * @param seatCount size of the whole plan, according to the sender of the part
+     * @return false if the part overlaps another, or disagrees with it on the size or the number of stripes
      */
     boolean take(int first, int seatCount, List<StripePlan.Seat> part) {
         int dealtTo = part.get(0).parents().size();

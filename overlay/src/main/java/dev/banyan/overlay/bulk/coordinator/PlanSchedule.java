@@ -78,7 +78,7 @@ final class PlanSchedule {
         return job;
     }
 
-    /** @return whether that is what was being looked at */
+    /** Ends a planning job, and returns whether it was the current one. */
     boolean made(PlanJob job) {
         if (job != underWay) {
             return false;

@@ -117,7 +117,7 @@ final class Planning {
      * @return what is wrong with it; empty if nothing is, also when it is old
      */
     Optional<String> received(TransferRecord share, NodeId from, TransferMessage.Plan message) {
-        Optional<String> wrong = wrong(share, message);
+        Optional<String> wrong = wrong(message);
         if (wrong.isPresent()) {
             return wrong;
         }
@@ -142,7 +142,7 @@ final class Planning {
         return Optional.empty();
     }
 
-    private Optional<String> wrong(TransferRecord share, TransferMessage.Plan message) {
+    private Optional<String> wrong(TransferMessage.Plan message) {
         int count = message.seatCount();
         if (count < 1 || count > settings.membersMax()) {
             return Optional.of("it has " + count + " members; the valid range is 1.." + settings.membersMax()

@@ -114,7 +114,7 @@ final class ResultReports {
 
     /** At the source: whether it has all of the file and knows what became of all members, or has failed itself. */
     boolean isComplete() {
-        return sourceFailure.isPresent() || !grows && results.isComplete();
+        return sourceFailure.isPresent() || (!grows && results.isComplete());
     }
 
     /** At the source: whether that cannot go on. */
@@ -124,7 +124,7 @@ final class ResultReports {
 
     /** Whether this node has the whole file. */
     boolean hasFile() {
-        return isSource || own instanceof MemberState.Verified && !fileLost;
+        return isSource || (own instanceof MemberState.Verified && !fileLost);
     }
 
     /** This node cannot give the file any more; what it has reported stays true. */

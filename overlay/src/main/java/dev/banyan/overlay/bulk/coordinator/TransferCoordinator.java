@@ -39,7 +39,7 @@ public final class TransferCoordinator {
     /** Something to tell a directory, kept until the thread of its group comes to it. */
     @FunctionalInterface
     public interface Call {
-        /** @return what the shell must do, in order */
+        /** Passes one input to the coordinator and returns the effects that the shell must run, in order. */
         List<CoordinatorEffect> on(TransferCoordinator directory, long nowNanos);
     }
 

@@ -284,7 +284,7 @@ final class TransferRecord {
         if (partner == null || asks) {
             return plannedParents.containsKey(peer) && !results.hasFile();
         }
-        boolean nothingToCarry = inlinePeers.contains(peer) || partner.complete && results.hasFile();
+        boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
         return partner.role == LinkRole.PARENT && !nothingToCarry;
     }
 

@@ -25,7 +25,7 @@ public final class ChunkSearch {
 
     /** Says whether what was found is the chunk. */
     public interface Hit<E extends Exception> {
-        /** @return whether it is; then nothing looks for it any more */
+        /** Returns whether the bytes are the chunk; if so, the search for that chunk ends. */
         boolean isRight(int chunk, byte[] bytes, int from, int length) throws E;
 
         /** Another chunk has the sums of the one that was right just now, so mostly it is the same. Nothing looks for it any more, either. */

@@ -10,7 +10,7 @@ public interface DirectoryCopy extends CopyContent {
     /** What is to be done before a directory gets its name. */
     @FunctionalInterface
     interface BeforeName {
-        /** @param top of the directory where it is by now */
+        /** Called before the commit with the current location of the directory. */
         void about(Path top) throws IOException;
     }
 

@@ -48,9 +48,9 @@ public final class FileAttributes {
 
     private static Set<PosixFilePermission> permissions(int mode) {
         Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-        for (PosixFilePermission bit : BITS) {
-            if ((mode >> BITS.length - 1 - bit.ordinal() & 1) == 1) {
-                permissions.add(bit);
+        for (int i = 0; i < BITS.length; i++) {
+            if ((mode & (1 << (BITS.length - 1 - i))) != 0) {
+                permissions.add(BITS[i]);
             }
         }
         return permissions;

@@ -136,7 +136,7 @@ public final class PartialCopyCleaner {
     /** What earlier versions of Banyan left could be read by all. One that is in use may be about to get its name and keeps its mode. */
     private static void closeToOthers(Path part, Path state) throws IOException {
         boolean hasState = Files.isRegularFile(state, LinkOption.NOFOLLOW_LINKS);
-        if (PrivateFile.isOpenToOthers(part) || hasState && PrivateFile.isOpenToOthers(state)) {
+        if (PrivateFile.isOpenToOthers(part) || (hasState && PrivateFile.isOpenToOthers(state))) {
             Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
             if (locked.isPresent()) {
                 if (hasState) {

@@ -33,7 +33,9 @@ final class KnownRates {
     }
 
     /**
-     * @param part of the members whose rates are below it; 0 to below 1
+     * Returns a quantile of the known rates.
+     *
+     * @param part fraction of the members with a lower rate; at least 0 and less than 1
      * @return bits per second; 0 if nothing is known
      */
     long quantile(double part) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,12 +95,12 @@ final class StripeChain {
     private List<NodeId> arranged(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         LinkedHashSet<NodeId> walked = new LinkedHashSet<>(order);
         walked.retainAll(roster.keySet());
-        TreeMap<NodeId, List<NodeId>> neighbours = neighbours(roster);
+        NavigableMap<NodeId, List<NodeId>> neighbours = neighbours(roster);
         walk(header.source(), neighbours, walked);
         roster.keySet().forEach(node -> walk(node, neighbours, walked));
         List<NodeId> arranged = new ArrayList<>(walked);
         long most = KnownRates.of(roster, AccessRate::down).most();
-        TreeMap<NodeId, Integer> steps = new TreeMap<>();
+        NavigableMap<NodeId, Integer> steps = new TreeMap<>();
         roster.forEach((node, m) -> steps.put(node, stepsBelow(most, m.access().down())));
         steps.put(header.source(), -1);
         if (order.isEmpty()) {
@@ -113,7 +114,7 @@ final class StripeChain {
 
     /** If others have waited for each member once, it was for the source, and near ones may follow each other again. */
     private void sortByWaits(List<NodeId> nodes, SortedMap<NodeId, RosterMember> roster) {
-        TreeMap<NodeId, Long> waitedFor = new TreeMap<>();
+        NavigableMap<NodeId, Long> waitedFor = new TreeMap<>();
         roster.forEach((node, m) -> waitedFor.put(node, m.waitedForNanos()));
         waitedFor.remove(header.source());
         if (waitedFor.containsValue(RosterMember.NEVER_WAITED_FOR)) {
@@ -132,10 +133,10 @@ final class StripeChain {
     }
 
     /** In the group's tree, as far as the roster tells it. */
-    private static TreeMap<NodeId, List<NodeId>> neighbours(SortedMap<NodeId, RosterMember> roster) {
-        TreeMap<NodeId, List<NodeId>> neighbours = new TreeMap<>();
+    private static NavigableMap<NodeId, List<NodeId>> neighbours(SortedMap<NodeId, RosterMember> roster) {
+        NavigableMap<NodeId, List<NodeId>> neighbours = new TreeMap<>();
         for (RosterMember m : roster.values()) {
-            m.parent().filter(roster::containsKey).ifPresent(parent -> {
+            m.parent().filter(node -> roster.containsKey(node)).ifPresent(parent -> {
                 neighbours.computeIfAbsent(parent, node -> new ArrayList<>()).add(m.id());
                 neighbours.computeIfAbsent(m.id(), node -> new ArrayList<>()).add(parent);
             });

@@ -366,7 +366,7 @@ public final class StripePlanner {
             Arrays.fill(parents, Forest.NONE);
             for (RosterMember m : roster.values()) {
                 Integer index = indices.get(m.id());
-                Integer parent = m.parent().map(indices::get).orElse(null);
+                Integer parent = m.parent().map(node -> indices.get(node)).orElse(null);
                 if (index != null && parent != null) {
                     parents[index] = parent;
                 }

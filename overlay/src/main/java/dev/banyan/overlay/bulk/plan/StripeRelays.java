@@ -25,8 +25,10 @@ final class StripeRelays {
     }
 
     /**
-     * @param willing those of the roster that may have children, the source not among them; with none the source reaches all
-     * @return in the order of the roster
+     * Assigns the parents of each member.
+     *
+     * @param willing members other than the source that may have children; if there are none, the source sends to all
+     * @return the assignments in the order of the roster
      */
     List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, List<NodeId> willing) {
         appoint(willing);

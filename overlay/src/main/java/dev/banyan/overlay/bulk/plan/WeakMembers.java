@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.plan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Collections;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ final class WeakMembers {
     private static final double STRONG_AGAIN = 1.5;
 
     private final NodeId source;
-    private TreeSet<NodeId> chosen = new TreeSet<>();
+    private NavigableSet<NodeId> chosen = new TreeSet<>();
 
     /** @param source never counts as weak: there is no other */
     WeakMembers(NodeId source) {
@@ -35,7 +36,7 @@ final class WeakMembers {
 
     /** Whether they are others now than those chosen for the latest plan, of whom some may have gone. */
     boolean areOthers(SortedMap<NodeId, RosterMember> roster) {
-        TreeSet<NodeId> left = new TreeSet<>(chosen);
+        NavigableSet<NodeId> left = new TreeSet<>(chosen);
         left.retainAll(roster.keySet());
         return !find(roster).equals(left);
     }
@@ -50,8 +51,8 @@ final class WeakMembers {
         return receivingLittle(roster).containsAll(chosen);
     }
 
-    private TreeSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
-        TreeSet<NodeId> weak = receivingLittle(roster);
+    private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
+        NavigableSet<NodeId> weak = receivingLittle(roster);
         Set<NodeId> receivingLittle = new TreeSet<>(weak);
         double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);
         roster.forEach((node, m) -> {
@@ -67,9 +68,9 @@ final class WeakMembers {
         return weak;
     }
 
-    private TreeSet<NodeId> receivingLittle(SortedMap<NodeId, RosterMember> roster) {
+    private NavigableSet<NodeId> receivingLittle(SortedMap<NodeId, RosterMember> roster) {
         double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(RECEIVED_QUANTILE);
-        TreeSet<NodeId> little = new TreeSet<>();
+        NavigableSet<NodeId> little = new TreeSet<>();
         roster.forEach((node, m) -> {
             long rate = m.access().down();
             if (rate > 0 && rate < slack(node) * least && !node.equals(source)) {

@@ -93,14 +93,14 @@ final class ChunkTable {
         unstoredBytes += header.chunkLength(index);
     }
 
-    /** @return the link the chunk came over */
+    /** Records that a chunk passed verification, and returns the link that delivered it. */
     int verified(int index) {
         verified.set(index);
         verifiedBytes += header.chunkLength(index);
         return cameFrom(index);
     }
 
-    /** @return the link the chunk came over */
+    /** Records that a chunk failed verification, and returns the link that delivered it. */
     int rejected(int index) {
         lose(index);
         unstoredBytes -= header.chunkLength(index);

@@ -180,7 +180,7 @@ final class Downstream {
         sent.clear(index);
     }
 
-    /** @return whether the chunk was being sent */
+    /** Removes a chunk from those in flight, and returns whether it was one. */
     boolean sent(int index) {
         return unsent.remove(index);
     }

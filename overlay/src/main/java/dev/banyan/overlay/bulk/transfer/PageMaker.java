@@ -12,7 +12,7 @@ final class PageMaker {
         this.early = early;
     }
 
-    /** @return whether this page was being made */
+    /** Records that a page is ready, and returns whether it was being computed. */
     boolean made(int page) {
         boolean expected = making && page == next;
         if (expected) {
@@ -40,6 +40,6 @@ final class PageMaker {
     private boolean waits(BulkPeer link) {
         boolean runsDry = link.downstream.isOn()
                 && link.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
-        return runsDry || link.mapReceived && !link.pureRelay && link.downstream.isEmpty();
+        return runsDry || (link.mapReceived && !link.pureRelay && link.downstream.isEmpty());
     }
 }

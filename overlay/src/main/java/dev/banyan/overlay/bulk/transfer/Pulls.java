@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,7 @@ final class Pulls {
     /** Asks for what is due. */
     void update() {
         settleIdle();
-        TreeMap<Integer, List<Integer>> requests = new TreeMap<>();
+        NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
         if (!state.refetch.isEmpty()) {
             askAgain(requests);
         }
@@ -89,7 +90,7 @@ final class Pulls {
         });
     }
 
-    private void askAgain(TreeMap<Integer, List<Integer>> requests) {
+    private void askAgain(NavigableMap<Integer, List<Integer>> requests) {
         state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
         for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
             BulkPeer link = linkFor(entry.getKey(), entry.getValue());
@@ -116,7 +117,7 @@ final class Pulls {
         return next;
     }
 
-    private void askForHoles(int stripe, BulkPeer current, TreeMap<Integer, List<Integer>> requests) {
+    private void askForHoles(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current.offersOf(missing) > 0) {
             return;
@@ -143,7 +144,7 @@ final class Pulls {
      * Asks another neighbour for a late chunk, each for one at a time: it may be slow itself, and others wait for it too. While one of them
      * can be waited for, the source is not asked.
      */
-    private void askTwice(int index, TreeMap<Integer, List<Integer>> requests) {
+    private void askTwice(int index, NavigableMap<Integer, List<Integer>> requests) {
         boolean othersWill = false;
         for (BulkPeer link : worstLast()) {
             if (othersWill && state.leadsToSource(link)) {
@@ -161,7 +162,7 @@ final class Pulls {
         }
     }
 
-    private boolean ask(int index, BulkPeer link, TreeMap<Integer, List<Integer>> requests) {
+    private boolean ask(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> requests) {
         if (state.chunks.asked().size() >= state.settings.requestWindow()) {
             return false;
         }
@@ -221,7 +222,7 @@ final class Pulls {
      * peers that sent what was wrong.
      */
     private List<BulkPeer> worstLast() {
-        TreeMap<Integer, Integer> open = new TreeMap<>();
+        NavigableMap<Integer, Integer> open = new TreeMap<>();
         state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());
         order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))

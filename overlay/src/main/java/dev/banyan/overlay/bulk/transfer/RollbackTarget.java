@@ -25,6 +25,6 @@ public record RollbackTarget(String content, List<String> holders, boolean forNe
 
     /** Whether a member that lacks the version is to download it. */
     public boolean isOfferedTo(String member, boolean hasDirectory) {
-        return hasDirectory || forNewMembers && !senders.contains(member);
+        return hasDirectory || (forNewMembers && !senders.contains(member));
     }
 }

@@ -21,7 +21,7 @@ public final class TransferCore {
     /** Something to tell a core, kept until what was told before is done with. */
     @FunctionalInterface
     public interface Call {
-        /** @return what the core returns */
+        /** Passes one input to the core and returns its effects. */
         List<TransferEffect> on(TransferCore core, long nowNanos);
     }
 

@@ -46,7 +46,7 @@ public record TransferId(String source, long incarnation, long number) implement
     }
 
     private static long number(String digits, String text) {
-        boolean canonical = digits.equals("0") || (digits.matches("[1-9][0-9]{0,18}"));
+        boolean canonical = digits.equals("0") || digits.matches("[1-9][0-9]{0,18}");
         if (!canonical) {
             throw notAnId(text);
         }

@@ -151,7 +151,7 @@ final class UpstreamChoice {
 
     private void tell(BulkPeer link, StripeSet stripes) {
         StripeSet told = link.toldStripes;
-        if (stripes.isEmpty() && told.isEmpty() || stripes.equals(told)) {
+        if ((stripes.isEmpty() && told.isEmpty()) || stripes.equals(told)) {
             return;
         }
         link.toldStripes = stripes;

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -19,8 +20,8 @@ final class Rosters {
     }
 
     /** A binary tree of members; those from {@code leaves} on take no children. */
-    static TreeMap<NodeId, RosterMember> roster(int members, int leaves) {
-        TreeMap<NodeId, RosterMember> roster = new TreeMap<>();
+    static NavigableMap<NodeId, RosterMember> roster(int members, int leaves) {
+        NavigableMap<NodeId, RosterMember> roster = new TreeMap<>();
         for (int i = 0; i < members; i++) {
             NodeId id = node(i);
             Member member = new Member(id, new Rank(0, 1, id), i < leaves ? 4 : 0, id.name() + ":7001");
@@ -30,13 +31,13 @@ final class Rosters {
         return roster;
     }
 
-    static void told(TreeMap<NodeId, RosterMember> roster, int member, AccessRate rate) {
+    static void told(NavigableMap<NodeId, RosterMember> roster, int member, AccessRate rate) {
         roster.computeIfPresent(node(member), (id, m) -> m.with(rate));
     }
 
     /** A roster of which the last can receive and send as much as that, the others 80 and at least 50 to 100. */
-    static TreeMap<NodeId, RosterMember> rosterWithWeak(int members, int weak, AccessRate ofTheWeak) {
-        TreeMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
+    static NavigableMap<NodeId, RosterMember> rosterWithWeak(int members, int weak, AccessRate ofTheWeak) {
+        NavigableMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
         for (int i = 0; i < members; i++) {
             told(roster, i, i >= members - weak ? ofTheWeak : new AccessRate(80, 50 + 7 * i % 50, i % 2 == 0));
         }

@@ -12,8 +12,8 @@ import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +30,8 @@ class StripeChainTest {
     }
 
     /** Of which all have told that they receive 100 Mbit/s, but those from {@code unknown} on. */
-    private static TreeMap<NodeId, RosterMember> rosterWithRates(int members, int unknown) {
-        TreeMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
+    private static NavigableMap<NodeId, RosterMember> rosterWithRates(int members, int unknown) {
+        NavigableMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
         IntStream.range(0, unknown).forEach(i -> told(roster, i, new AccessRate(100_000_000, 0, false)));
         return roster;
     }
@@ -91,7 +91,7 @@ class StripeChainTest {
                         .stripeCount())
                 .as("hops would take longer than the file")
                 .isGreaterThan(1);
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(17, 17);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(17, 17);
         roster.put(node(16), roster(17, 16).get(node(16)));
         assertThat(plannerOfLargeFile(0).plan(roster, VERSION).orElseThrow().stripeCount())
                 .as("one takes no children")
@@ -109,7 +109,7 @@ class StripeChainTest {
     @Test
     void aLongFirstFileGoesOnAsAChainOnceAllAreKnownToBeAlike() {
         StripePlanner planner = plannerOfFirstFile();
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
         assertThat(planner.isDue(roster)).isTrue();
         assertThat(chain(planner.plan(roster, VERSION).orElseThrow())).startsWith(node(0));
         assertThat(planner.isDue(roster)).isFalse();
@@ -120,7 +120,7 @@ class StripeChainTest {
         assertThat(plannerOfFirstFile().isDue(rosterWithRates(9, 8)))
                 .as("one rate is unknown")
                 .isFalse();
-        TreeMap<NodeId, RosterMember> uneven = rosterWithRates(9, 9);
+        NavigableMap<NodeId, RosterMember> uneven = rosterWithRates(9, 9);
         told(uneven, 3, new AccessRate(60_000_000, 0, false));
         assertThat(plannerOfFirstFile().isDue(uneven)).as("one receives less").isFalse();
         assertThat(plannerOfFirstFile()
@@ -141,7 +141,7 @@ class StripeChainTest {
 
     @Test
     void inAChainTheUnknownFollowTheKnownAndSlowReceiversComeLast() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 8);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(9, 8);
         told(roster, 1, new AccessRate(20_000_000, 0, false));
         told(roster, 2, new AccessRate(30_000_000, 0, false));
         List<NodeId> chain = chain(plannerOfLargeFile(0).plan(roster, VERSION).orElseThrow());
@@ -149,8 +149,8 @@ class StripeChainTest {
     }
 
     /** All receive 100 Mbit/s; those from {@code slow} on send 20, the others as much as they receive. */
-    private static TreeMap<NodeId, RosterMember> rosterWithSlowSenders(int slow) {
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
+    private static NavigableMap<NodeId, RosterMember> rosterWithSlowSenders(int slow) {
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
         for (int i = 1; i < 9; i++) {
             told(roster, i, new AccessRate(100_000_000, i < slow ? 100_000_000 : 20_000_000, true));
         }
@@ -173,7 +173,7 @@ class StripeChainTest {
 
     @Test
     void aChainThatBreaksIsClosedAtOnceAndWhoComesIsLast() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(33, 33);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(33, 33);
         StripePlanner planner = plannerOfLargeFile(0);
         List<NodeId> before =
                 new ArrayList<>(chain(planner.plan(roster, VERSION).orElseThrow()));
@@ -191,7 +191,7 @@ class StripeChainTest {
 
     /** Lets the file go along the chain, and all tell what they find out. @return the rate of each place */
     private static List<Long> send(
-            TreeMap<NodeId, RosterMember> roster, List<NodeId> chain, List<NodeId> slow, long nowNanos) {
+            NavigableMap<NodeId, RosterMember> roster, List<NodeId> chain, List<NodeId> slow, long nowNanos) {
         List<Long> rates = new ArrayList<>();
         for (NodeId node : chain) {
             long before = rates.isEmpty() ? FULL_RATE : rates.get(rates.size() - 1);
@@ -206,7 +206,7 @@ class StripeChainTest {
             boolean full = next.isPresent() && up < rates.get(place);
             roster.computeIfPresent(node, (id, m) -> {
                 AccessRate known = m.access();
-                boolean better = up > known.up() || full && !known.upFull();
+                boolean better = up > known.up() || (full && !known.upFull());
                 return m.with(new AccessRate(
                         Math.max(down, known.down()),
                         Math.max(up, known.up()),
@@ -222,7 +222,7 @@ class StripeChainTest {
 
     @Test
     void membersThatAreAllAlikeAreInTheOrderOfTheGroupsTreeOnceEachWasTheFirst() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
         List<NodeId> near = chain(plannerOfLargeFile(0).plan(roster, VERSION).orElseThrow());
         for (int file = 0; file < 8; file++) {
             List<NodeId> chain =
@@ -237,7 +237,7 @@ class StripeChainTest {
 
     @Test
     void aPlanInTheMiddleMovesNobodyWhoseRateIsMuchTheSame() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
+        NavigableMap<NodeId, RosterMember> roster = rosterWithRates(9, 9);
         StripePlanner planner = plannerOfLargeFile(0);
         List<NodeId> before =
                 new ArrayList<>(chain(planner.plan(roster, VERSION).orElseThrow()));
@@ -255,7 +255,7 @@ class StripeChainTest {
         for (int one = 1; one < members; one++) {
             for (int other = one + 1; other < members; other++) {
                 List<NodeId> slow = List.of(node(one), node(other));
-                TreeMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
+                NavigableMap<NodeId, RosterMember> roster = roster(members, Integer.MAX_VALUE);
                 // The first file came to all as slowly, whatever held it up.
                 IntStream.range(0, members).forEach(i -> told(roster, i, new AccessRate(FULL_RATE / 4, 0, false)));
                 int files = 0;

@@ -12,8 +12,9 @@ import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -79,7 +80,7 @@ class StripePlannerTest {
     void whereEachHasItsOwnStripeNobodyButTheSourceSendsTheWholeFile() {
         StripePlan plan =
                 planner(3, 8).plan(roster(9, Integer.MAX_VALUE), VERSION).orElseThrow();
-        TreeSet<Integer> relays = new TreeSet<>();
+        NavigableSet<Integer> relays = new TreeSet<>();
         for (int stripe = 0; stripe < 8; stripe++) {
             requireWay(plan, stripe, 3);
             int[] counts = childCounts(plan, stripe);
@@ -96,7 +97,7 @@ class StripePlannerTest {
 
     @Test
     void theStripeOfARelayThatDiedGoesToAnotherAndTheOthersStay() {
-        TreeMap<NodeId, RosterMember> roster = roster(4, Integer.MAX_VALUE);
+        NavigableMap<NodeId, RosterMember> roster = roster(4, Integer.MAX_VALUE);
         StripePlanner planner = planner(0, 3);
         StripePlan before = planner.plan(roster, VERSION).orElseThrow();
         roster.remove(node(2));
@@ -116,7 +117,7 @@ class StripePlannerTest {
 
     @Test
     void dealsAnewWhereTheOneThatTookTheStripesOfADeadRelayWouldSendMuchMoreThanOthers() {
-        TreeMap<NodeId, RosterMember> roster = roster(9, Integer.MAX_VALUE);
+        NavigableMap<NodeId, RosterMember> roster = roster(9, Integer.MAX_VALUE);
         StripePlanner planner = planner(0, 8);
         assertThat(planner.plan(roster, VERSION).orElseThrow().stripeCount()).isEqualTo(8);
         roster.remove(node(4));
@@ -134,7 +135,7 @@ class StripePlannerTest {
     @Test
     void dealsAnewForWeakMembersOnlyWhereTheTransferTakesLongEnoughToGainByIt() {
         for (long bitsPerSecond : new long[] {100_000, 100_000_000}) {
-            TreeMap<NodeId, RosterMember> roster = roster(16, Integer.MAX_VALUE);
+            NavigableMap<NodeId, RosterMember> roster = roster(16, Integer.MAX_VALUE);
             StripePlanner planner = planner(0, 3);
             assertThat(planner.plan(roster, VERSION)).isPresent();
             for (int i = 0; i < 16; i++) {
@@ -162,7 +163,7 @@ class StripePlannerTest {
             StripePlan plan = planner(source, 4)
                     .plan(roster(members, Integer.MAX_VALUE), VERSION)
                     .orElseThrow();
-            TreeSet<Integer> interior = new TreeSet<>();
+            NavigableSet<Integer> interior = new TreeSet<>();
             for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
                 requireWay(plan, stripe, source);
                 int[] counts = childCounts(plan, stripe);
@@ -211,7 +212,7 @@ class StripePlannerTest {
     @Test
     void theSourceSendsToAllItselfOnlyIfTheyCouldSendMuchLess() {
         for (long up : new long[] {200, 900}) {
-            TreeMap<NodeId, RosterMember> roster = roster(9, Integer.MAX_VALUE);
+            NavigableMap<NodeId, RosterMember> roster = roster(9, Integer.MAX_VALUE);
             for (int i = 0; i < 9; i++) {
                 told(roster, i, i == 0 ? new AccessRate(0, up, true) : new AccessRate(500, 50, true));
             }
@@ -229,7 +230,7 @@ class StripePlannerTest {
 
     @Test
     void plansAnewWhenATenthOfTheEdgesIsLostOrWanted() {
-        TreeMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);
+        NavigableMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);
         StripePlanner planner = planner(0, 4);
         assertThat(planner.isDue(roster)).isTrue();
         planner.plan(roster, VERSION);
@@ -248,7 +249,7 @@ class StripePlannerTest {
 
     @Test
     void aNewPlanKeepsMostOfTheEdgesThatCanStay() {
-        TreeMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);
+        NavigableMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);
         StripePlanner planner = planner(0, 4);
         StripePlan before = planner.plan(roster, VERSION).orElseThrow();
         roster.remove(node(7));
@@ -318,7 +319,7 @@ class StripePlannerTest {
 
     @Test
     void ratesNearTheBorderDoNotChangePlanAfterPlan() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithWeak(9, 2, new AccessRate(39, 80, false));
+        NavigableMap<NodeId, RosterMember> roster = rosterWithWeak(9, 2, new AccessRate(39, 80, false));
         StripePlanner planner = planner(0, 4);
         planner.plan(roster, VERSION);
         told(roster, 8, new AccessRate(45, 80, false));
@@ -329,7 +330,7 @@ class StripePlannerTest {
 
     @Test
     void theDeathOfALeafThatWasWeakIsNoReasonToPlan() {
-        TreeMap<NodeId, RosterMember> roster = rosterWithWeak(41, 8, new AccessRate(20, 20, true));
+        NavigableMap<NodeId, RosterMember> roster = rosterWithWeak(41, 8, new AccessRate(20, 20, true));
         StripePlanner planner = planner(0, 4);
         planner.plan(roster, VERSION);
         roster.remove(node(40));
@@ -338,7 +339,7 @@ class StripePlannerTest {
 
     @Test
     void waitsForTheSourceToBeInTheRoster() {
-        TreeMap<NodeId, RosterMember> roster = roster(10, Integer.MAX_VALUE);
+        NavigableMap<NodeId, RosterMember> roster = roster(10, Integer.MAX_VALUE);
         roster.remove(node(3));
         StripePlanner planner = planner(3, 2);
         assertThat(planner.isDue(roster)).isFalse();

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class WeakMembersTest {
@@ -18,7 +18,7 @@ class WeakMembersTest {
         // Another sends it as much, so it receives more than this one gave it.
         AccessRate toASlowOne = new AccessRate(80, 10, true, Optional.of(node(7)));
         AccessRate toSomebodyUnknown = new AccessRate(80, 20, true, Optional.of(node(99)));
-        TreeMap<NodeId, RosterMember> roster = rosterWithWeak(9, 2, new AccessRate(20, 20, false));
+        NavigableMap<NodeId, RosterMember> roster = rosterWithWeak(9, 2, new AccessRate(20, 20, false));
         WeakMembers weak = new WeakMembers(node(0));
         told(roster, 4, toASlowOne);
         told(roster, 5, toSomebodyUnknown);
