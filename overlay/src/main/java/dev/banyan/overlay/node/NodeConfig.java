@@ -113,15 +113,23 @@ public final class NodeConfig {
     }
 
     /**
-     * The defaults, and a value for each internal setting: whatever the code asks for when it reads the defaults. They are those of the
-     * jars beside this one, whatever the calling thread takes for the application's class loader.
+     * Returns a configuration that contains every accepted key: the defaults of reference.conf, and a placeholder for each advanced setting.
+     * It does not depend on the calling thread's context class loader.
      */
     public static Config allKeys() {
-        Config defaults = ConfigFactory.defaultReference(ApplicationLoader.own());
-        Map<String, Object> internal = new TreeMap<>(SIMULATED);
-        Config named = defaults.withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
-        NodeSettings.from(Section.at(named, ROOT, key -> internal.put(key, "")));
-        return defaults.withFallback(ConfigFactory.parseMap(internal));
+        Map<String, Object> placeholders = new TreeMap<>(SIMULATED);
+        advancedDefaults().keySet().forEach(key -> placeholders.put(key, ""));
+        return ConfigFactory.defaultReference(ApplicationLoader.own())
+                .withFallback(ConfigFactory.parseMap(placeholders));
+    }
+
+    /** Returns the defaults that the code declares, by full key, as {@link Section} reports them. */
+    static Map<String, Object> advancedDefaults() {
+        Config named = ConfigFactory.defaultReference(ApplicationLoader.own())
+                .withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
+        Map<String, Object> defaults = new TreeMap<>();
+        NodeSettings.from(Section.at(named, ROOT, defaults::put));
+        return defaults;
     }
 
     /**

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * One section of a configuration, read with checks. Every error is a {@link ConfigException} of one line that names file, line,
  * full key, what is allowed and what was found; a key that is not set has no file and line.
  *
- * <p>Settings that an operator has a reason to change have their default in reference.conf. All others are internal: the code that reads
- * one names its value, which holds unless the configuration has the key. Presets and tests set some.
+ * <p>Settings that an operator has a reason to change have their default in reference.conf. All others are advanced settings, whose
+ * default is declared by the code that reads them. Presets and tests set some.
  */
 public final class Section {
     /** The origin of a value that an application has set in code. */
@@ -36,31 +36,32 @@ public final class Section {
 
     private final Config root;
     private final String path;
-    private final Consumer<String> internalKeys;
+    private final BiConsumer<String, Object> advancedDefaults;
 
-    private Section(Config root, String path, Consumer<String> internalKeys) {
+    private Section(Config root, String path, BiConsumer<String, Object> advancedDefaults) {
         this.root = root;
         this.path = path;
-        this.internalKeys = internalKeys;
+        this.advancedDefaults = advancedDefaults;
     }
 
     /** The section at {@code path} of a whole configuration. */
     public static Section at(Config root, String path) {
-        return at(root, path, key -> {});
+        return at(root, path, (key, value) -> {});
     }
 
     /**
-     * The same, for finding out which internal settings there are.
+     * The same, for enumerating the advanced settings.
      *
-     * @param internalKeys is told the full key of each that is read from this section and those below it
+     * @param advancedDefaults receives the full key and the default of each advanced setting that is read from this section or below
+     *     it. A size is a {@link Long} of bytes, and a count is an {@link Integer}
      */
-    public static Section at(Config root, String path, Consumer<String> internalKeys) {
-        return new Section(root, path, internalKeys);
+    public static Section at(Config root, String path, BiConsumer<String, Object> advancedDefaults) {
+        return new Section(root, path, advancedDefaults);
     }
 
     /** The section below this one. */
     public Section section(String key) {
-        return new Section(root, full(key), internalKeys);
+        return new Section(root, full(key), advancedDefaults);
     }
 
     /** A duration above zero; the unit must be written. */
@@ -72,9 +73,9 @@ public final class Section {
                 duration -> !duration.isNegative() && !duration.isZero());
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public Duration positiveDuration(String key, Duration otherwise) {
-        return or(key, otherwise.toNanos() + "ns").positiveDuration(key);
+        return or(key, otherwise).positiveDuration(key);
     }
 
     /** A duration of zero or more; the unit must be written. */
@@ -86,9 +87,9 @@ public final class Section {
                 duration -> !duration.isNegative());
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public Duration duration(String key, Duration otherwise) {
-        return or(key, otherwise.toNanos() + "ns").duration(key);
+        return or(key, otherwise).duration(key);
     }
 
     /** A duration within bounds, both included and whole milliseconds; the unit must be written. */
@@ -100,9 +101,9 @@ public final class Section {
                 duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0);
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public Duration durationBetween(Duration min, Duration max, String key, Duration otherwise) {
-        return or(key, otherwise.toNanos() + "ns").durationBetween(min, max, key);
+        return or(key, otherwise).durationBetween(min, max, key);
     }
 
     /** An int within bounds, both included. */
@@ -114,7 +115,7 @@ public final class Section {
                 number -> number >= min && number <= max);
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public int intBetween(int min, int max, String key, int otherwise) {
         return or(key, otherwise).intBetween(min, max, key);
     }
@@ -128,7 +129,7 @@ public final class Section {
                 bytes -> bytes >= min && bytes <= max);
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public long bytesBetween(long min, long max, String key, long otherwise) {
         return or(key, otherwise).bytesBetween(min, max, key);
     }
@@ -158,7 +159,7 @@ public final class Section {
                 number -> number >= min && number <= max);
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public double doubleBetween(double min, double max, String key, double otherwise) {
         return or(key, otherwise).doubleBetween(min, max, key);
     }
@@ -193,7 +194,7 @@ public final class Section {
                 texts -> true));
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public List<String> texts(String key, List<String> otherwise) {
         return or(key, otherwise).texts(key);
     }
@@ -219,7 +220,7 @@ public final class Section {
         return read(key, "must be on or off", value -> value.getBoolean(VALUE), flag -> true);
     }
 
-    /** The same of an internal setting, which is {@code otherwise} unless the configuration has the key. */
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
     public boolean flag(String key, boolean otherwise) {
         return or(key, otherwise).flag(key);
     }
@@ -263,12 +264,13 @@ public final class Section {
     }
 
     /** This section if the configuration has the key, else one that has nothing but this value. */
-    private Section or(String internalKey, Object value) {
-        String fullKey = full(internalKey);
-        internalKeys.accept(fullKey);
-        return find(internalKey) != null
+    private Section or(String key, Object value) {
+        String fullKey = full(key);
+        advancedDefaults.accept(fullKey, value);
+        Object configured = value instanceof Duration duration ? duration.toNanos() + "ns" : value;
+        return find(key) != null
                 ? this
-                : at(ConfigValueFactory.fromAnyRef(value, Refusal.DEFAULT).atPath(fullKey), path);
+                : at(ConfigValueFactory.fromAnyRef(configured, Refusal.DEFAULT).atPath(fullKey), path);
     }
 
     /** The value as it stands; unlike a path of Typesafe's it tells a null and a value in place of a section from nothing. */

@@ -8,9 +8,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -70,13 +69,13 @@ class SectionTest {
     }
 
     @Test
-    void tellsWhichInternalSettingsAreRead() {
-        List<String> keys = new ArrayList<>();
-        Section section = Section.at(ConfigFactory.parseString("a.b.set = on"), "a", keys::add);
+    void reportsTheDefaultsOfTheAdvancedSettingsThatAreRead() {
+        Map<String, Object> defaults = new TreeMap<>();
+        Section section = Section.at(ConfigFactory.parseString("a.b.set = on"), "a", defaults::put);
         section.section("b").flag("set", false);
         section.section("b").duration("unset", Duration.ZERO);
         section.section("b").flag("set");
-        assertThat(keys).containsExactly("a.b.set", "a.b.unset");
+        assertThat(defaults).isEqualTo(Map.of("a.b.set", false, "a.b.unset", Duration.ZERO));
     }
 
     @Test
