@@ -4,7 +4,7 @@ import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Watcher;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.State;
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package dev.banyan.bench.demo;
 
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.server.cli.Format;
-import dev.banyan.server.cli.TreeDrawing;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.TreeDrawing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.banyan.bench.demo;
 
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.demo;
 
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.DoubleSupplier;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.demo;
 
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileVisitResult;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.dist.console.Browser;
-import dev.banyan.server.cli.Format;
+import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

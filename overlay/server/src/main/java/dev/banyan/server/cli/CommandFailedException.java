@@ -12,7 +12,7 @@ public final class CommandFailedException extends RuntimeException {
     }
 
     /** @param message one line: what failed, with which value, what to do next */
-    CommandFailedException(String message, int exitCode) {
+    public CommandFailedException(String message, int exitCode) {
         super(message);
         this.exitCode = exitCode;
     }
@@ -24,7 +24,7 @@ public final class CommandFailedException extends RuntimeException {
     }
 
     /** How the command ends because of it. */
-    int exitCode() {
+    public int exitCode() {
         return exitCode;
     }
 }

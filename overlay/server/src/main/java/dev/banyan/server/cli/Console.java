@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.server.cli.text.Format;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -202,7 +203,7 @@ public final class Console {
      * @param rateOf what the rate in those lines is of, a few words behind it; may be empty
      */
     public Progress steadyProgress(String task, long totalBytes, String rateOf) {
-        return features.errTerminal() ? progress(task, totalBytes) : new StepLines(this, task, totalBytes, rateOf);
+        return features.errTerminal() ? progress(task, totalBytes) : new ProgressLog(this, task, totalBytes, rateOf);
     }
 
     private Progress progress(String task, long total, LongFunction<String> amount) {

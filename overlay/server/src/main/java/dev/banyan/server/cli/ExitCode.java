@@ -23,12 +23,12 @@ public final class ExitCode {
      *
      * @param number of the signal, as in 15
      */
-    static int ofSignal(int number) {
+    public static int ofSignal(int number) {
         return SIGNAL + number;
     }
 
     /** The same for its name, as in {@code SIGTERM}; one of {@link Signals#redirect}. */
-    static int ofSignal(String name) {
+    public static int ofSignal(String name) {
         return ofSignal(SIGNALS.getOrDefault(name, 0));
     }
 }

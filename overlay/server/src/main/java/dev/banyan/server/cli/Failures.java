@@ -2,6 +2,7 @@ package dev.banyan.server.cli;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.cli.text.ShellWord;
 import java.io.File;
 import java.util.Arrays;
 import java.util.List;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Hands on the first signal that a command gets; a second one stops the process at once. */
-class FirstSignal implements Signals.Receiver {
+public class FirstSignal implements Signals.Receiver {
     /** timeout(1), for one, sends a signal to the process and then to its group, so that it comes twice. */
     private static final Duration ECHO = Duration.ofMillis(500);
 
@@ -15,7 +15,7 @@ class FirstSignal implements Signals.Receiver {
     private long firstNanos;
 
     /** @param receiver gets the first signal, on a thread of its own */
-    FirstSignal(Signals signals, LongSupplier nanoClock, Signals.Receiver receiver) {
+    public FirstSignal(Signals signals, LongSupplier nanoClock, Signals.Receiver receiver) {
         this.signals = signals;
         this.nanoClock = nanoClock;
         this.receiver = receiver;

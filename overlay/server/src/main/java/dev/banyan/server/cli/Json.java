@@ -15,7 +15,7 @@ public final class Json {
 
     private Json() {}
 
-    /** @param result a record or an ordered map of numbers, texts and the like */
+    /** Serializes a record, list or ordered map as one line. */
     public static String line(Object result) {
         try {
             return MAPPER.writeValueAsString(result);
@@ -29,7 +29,7 @@ public final class Json {
      *
      * @throws JsonProcessingException if this is not the JSON of one
      */
-    static <T> T read(String json, Class<T> type) throws JsonProcessingException {
+    public static <T> T read(String json, Class<T> type) throws JsonProcessingException {
         T read = MAPPER.readValue(json, type);
         if (read == null) {
             throw MismatchedInputException.from(null, type, "null instead of " + type.getSimpleName());

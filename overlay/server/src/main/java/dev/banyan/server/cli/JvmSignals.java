@@ -4,7 +4,7 @@ import java.util.List;
 import sun.misc.Signal;
 
 /** The signals of this process. Java knows no official way to take them; this one is in every JDK since 1.3. */
-final class JvmSignals implements Signals {
+public final class JvmSignals implements Signals {
     private static final List<String> NAMES = List.of("INT", "TERM", "HUP");
 
     @Override

@@ -42,14 +42,14 @@ public enum LogLevel {
     }
 
     /** The level of that name; empty if there is none. */
-    static Optional<LogLevel> named(String name) {
+    public static Optional<LogLevel> named(String name) {
         return Arrays.stream(values())
                 .filter(level -> level.name().equals(name))
                 .findFirst();
     }
 
     /** For the life of a node: what happens at it is told, and of Pekko only what needs attention, unless somebody looks for causes. */
-    void applyToNode() {
+    public void applyToNode() {
         set = true;
         apply();
         applyAtMost("org.apache.pekko", warn);

@@ -1,5 +1,7 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Wrapping;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;

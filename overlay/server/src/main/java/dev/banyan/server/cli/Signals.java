@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
 /** What the operating system tells a process that is to end. */
-interface Signals {
+public interface Signals {
     /** Takes signals, each on a thread of its own. */
     interface Receiver {
         /**

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** The stdin of a command, which says in its failures what to do about them. */
-final class Stdin extends FilterInputStream {
-    Stdin(InputStream in) {
+public final class Stdin extends FilterInputStream {
+    public Stdin(InputStream in) {
         super(in);
     }
 

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /** Rests of a command that waits for something. */
-final class Waiting {
+public final class Waiting {
     private Waiting() {}
 
-    /** @throws CommandFailedException if the thread is interrupted */
-    static void pause(Duration time) {
+    /** Sleeps, and throws a {@link CommandFailedException} if the thread is interrupted. */
+    public static void pause(Duration time) {
         LockSupport.parkNanos(time.toNanos());
         if (Thread.currentThread().isInterrupted()) {
             throw new CommandFailedException("interrupted");

@@ -1,8 +1,10 @@
 /**
- * The command line of a node: what an operator types, and the console that all commands share.
+ * The command line. This package has what all commands share: the {@link dev.banyan.server.cli.Console}, progress display, error
+ * reporting, exit codes, logging and signals. The commands are in the subpackages {@code node}, {@code transfer}, {@code download},
+ * {@code messaging} and {@code inspect}.
  *
- * <p>Flows in: arguments, a node's configuration file, what the node's admin interface answers. Flows out: results on stdout,
- * everything else on stderr, an exit code. Must not be here: what a node does; commands only start one or ask one.
+ * <p>Commands read their arguments, a node's configuration file and the responses of its admin API. They write results to stdout and
+ * everything else to stderr. The behaviour of a node does not belong here: commands only start a node or call one.
  */
 @NullMarked
 package dev.banyan.server.cli;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What tests of commands that ask a node have in common. */
-abstract class AdminCommandTest {
+public abstract class AdminCommandTest {
     @TempDir
     protected Path temporary;
 

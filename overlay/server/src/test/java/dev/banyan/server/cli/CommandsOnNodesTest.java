@@ -9,6 +9,13 @@ import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.NodeAddress;
+import dev.banyan.server.cli.download.GetCommand;
+import dev.banyan.server.cli.download.PreloadCommand;
+import dev.banyan.server.cli.messaging.PublishCommand;
+import dev.banyan.server.cli.messaging.SubscribeCommand;
+import dev.banyan.server.cli.transfer.SendCommand;
 import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayInputStream;
@@ -460,11 +467,11 @@ class CommandsOnNodesTest {
             AdminClient client = new AdminClient(NodeAddress.find(config("a"), List.of()));
             Optional<TransferReport> fetch = await("some of it is there")
                     .until(
-                            () -> client.transfers().stream()
+                            () -> client.transfers().list().stream()
                                     .filter(t -> t.fileName().equals("slow") && t.verifiedBytes() > 1_000_000)
                                     .findFirst(),
                             Optional::isPresent);
-            client.cancel(fetch.orElseThrow().id());
+            client.transfers().cancel(fetch.orElseThrow().id());
 
             assertThat(got.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.FAILED);
             assertThat(getting.err()).contains("cancelled by an operator on a");
@@ -548,6 +555,7 @@ class CommandsOnNodesTest {
         assertThat(told.find()).as(sender.err()).isTrue();
         assertThat(told.group(2)).isEqualTo(config("a").toString());
         assertThat(new AdminClient(NodeAddress.find(config("a"), List.of()))
+                        .transfers()
                         .cancel(told.group(1))
                         .fileName())
                 .isEqualTo("slow.bin");

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The admin interface of a node that says what a test wants, with the node's configuration and state directory. */
-final class FakeAdmin implements AutoCloseable {
-    static final String TOKEN = "c0ffee";
+public final class FakeAdmin implements AutoCloseable {
+    public static final String TOKEN = "c0ffee";
 
     private final HttpServer server;
     private final Path config;
@@ -28,7 +28,7 @@ final class FakeAdmin implements AutoCloseable {
     private record Answer(int status, String body) {}
 
     /** @param directory gets node.conf, with the port of this interface, and the state directory */
-    FakeAdmin(Path directory) throws IOException {
+    public FakeAdmin(Path directory) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         stateDirectory = Files.createDirectories(directory.resolve("state"));
         config = directory.resolve("node.conf");
@@ -39,37 +39,37 @@ final class FakeAdmin implements AutoCloseable {
     }
 
     /** Writes node.conf anew: the state directory and this line, below {@code banyan}. */
-    void configure(String line) throws IOException {
+    public void configure(String line) throws IOException {
         Files.writeString(
                 config,
                 "banyan {\n  name = node-1\n  state-directory = \"" + stateDirectory + "\"\n  " + line + "\n}\n");
     }
 
-    String config() {
+    public String config() {
         return config.toString();
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    Path stateFile(String name) {
+    public Path stateFile(String name) {
         return stateDirectory.resolve(name);
     }
 
     /** Adds an answer to a request such as {@code GET /v1/status}; the last one added is given again and again. */
-    FakeAdmin answers(String request, int status, String body) {
+    public FakeAdmin answers(String request, int status, String body) {
         answers.computeIfAbsent(request, r -> new ArrayDeque<>()).add(new Answer(status, body));
         return this;
     }
 
     /** Adds a connection that ends without an answer. */
-    FakeAdmin dropsConnection(String request) {
+    public FakeAdmin dropsConnection(String request) {
         return answers(request, 0, "");
     }
 
     /** What was asked with the right token: method, path, and body if there is one. */
-    List<String> requests() {
+    public List<String> requests() {
         return List.copyOf(requests);
     }
 

@@ -3,23 +3,23 @@ package dev.banyan.server.cli;
 import org.jspecify.annotations.Nullable;
 
 /** Signals that a test sends. */
-final class FakeSignals implements Signals {
+public final class FakeSignals implements Signals {
     private volatile @Nullable Receiver receiver;
     private volatile @Nullable Integer halted;
 
     /** Hands one to whoever takes them, and returns when that has been done. */
-    void send(String name, int number) {
+    public void send(String name, int number) {
         receiver.received(name, number);
     }
 
     /** Whether somebody takes them. */
-    boolean redirected() {
+    public boolean redirected() {
         return receiver != null;
     }
 
     /** With which exit code the process would have ended at once; null if it would not. */
     @Nullable
-    Integer halted() {
+    public Integer halted() {
         return halted;
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

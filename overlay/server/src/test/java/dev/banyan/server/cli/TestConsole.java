@@ -1,6 +1,33 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.cli.Console.Features;
+import dev.banyan.server.cli.download.GetCommand;
+import dev.banyan.server.cli.download.MirrorCommand;
+import dev.banyan.server.cli.download.PreloadCommand;
+import dev.banyan.server.cli.download.StoreCommand;
+import dev.banyan.server.cli.inspect.ConsoleCommand;
+import dev.banyan.server.cli.inspect.DoctorCommand;
+import dev.banyan.server.cli.inspect.JournalCommand;
+import dev.banyan.server.cli.inspect.MembersCommand;
+import dev.banyan.server.cli.inspect.StatusCommand;
+import dev.banyan.server.cli.inspect.TreeCommand;
+import dev.banyan.server.cli.inspect.WhyCommand;
+import dev.banyan.server.cli.messaging.AnswerCommand;
+import dev.banyan.server.cli.messaging.AskCommand;
+import dev.banyan.server.cli.messaging.PublishCommand;
+import dev.banyan.server.cli.messaging.StateCommand;
+import dev.banyan.server.cli.messaging.SubscribeCommand;
+import dev.banyan.server.cli.node.CaCommand;
+import dev.banyan.server.cli.node.CompletionCommand;
+import dev.banyan.server.cli.node.LeaveCommand;
+import dev.banyan.server.cli.node.LimitsCommand;
+import dev.banyan.server.cli.node.NodeCommand;
+import dev.banyan.server.cli.node.ReloadCommand;
+import dev.banyan.server.cli.transfer.ReceiveCommand;
+import dev.banyan.server.cli.transfer.ReleasesCommand;
+import dev.banyan.server.cli.transfer.RollbackCommand;
+import dev.banyan.server.cli.transfer.SendCommand;
+import dev.banyan.server.cli.transfer.TransfersCommand;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
@@ -8,7 +35,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
 
 /** Runs commands and keeps what they write. */
-final class TestConsole {
+public final class TestConsole {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Features features;
@@ -51,39 +78,39 @@ final class TestConsole {
     private static final class Commands {}
 
     /** Nobody watches. */
-    TestConsole() {
+    public TestConsole() {
         this(new Features(false, false, 80, false, StandardCharsets.UTF_8));
     }
 
-    TestConsole(Features features) {
+    public TestConsole(Features features) {
         this.features = features;
         this.console = new Console(out, err, features);
     }
 
     /** Somebody watches both streams. */
-    static TestConsole watched(boolean colour) {
+    public static TestConsole watched(boolean colour) {
         return new TestConsole(new Features(true, true, 60, colour, StandardCharsets.UTF_8));
     }
 
-    Console console() {
+    public Console console() {
         return console;
     }
 
-    String out() {
+    public String out() {
         return out.toString(features.charset());
     }
 
-    String err() {
+    public String err() {
         return err.toString(features.charset());
     }
 
     /** Runs the command that the first argument names. @return the exit code */
-    int run(String... arguments) {
+    public int run(String... arguments) {
         return run(new CommandLine(new Commands(), new ConsoleFactory(console)), arguments);
     }
 
     /** Runs one command by itself. @return the exit code */
-    int run(Runnable command, String... arguments) {
+    public int run(Runnable command, String... arguments) {
         return run(new CommandLine(command), arguments);
     }
 

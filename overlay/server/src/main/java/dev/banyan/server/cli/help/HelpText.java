@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.help;
 
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.Wrapping;
 import dev.banyan.server.cli.help.CommandHelp.Block;
 import dev.banyan.server.cli.help.CommandHelp.Entry;
+import dev.banyan.server.cli.text.Wrapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

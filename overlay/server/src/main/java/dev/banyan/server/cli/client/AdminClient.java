@@ -1,0 +1,135 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.ReloadReport;
+import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.tree.config.BitRate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Calls the admin API of a running node. This class has the calls about the node itself, and returns a client for each feature.
+ *
+ * <p>Every method blocks until the node responds, and throws a {@link CommandFailedException} if the node is unreachable or rejects the
+ * request. Not thread-safe.
+ */
+public final class AdminClient {
+    private final NodeAddress address;
+    private final AdminConnection connection;
+
+    record Events(List<JournalEntry> entries) {
+        Events {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    record Members(List<MemberLine> members) {
+        Members {
+            members = List.copyOf(members);
+        }
+    }
+
+    public AdminClient(NodeAddress address) {
+        this.address = address;
+        this.connection = new AdminConnection(address);
+    }
+
+    public TransferClient transfers() {
+        return new TransferClient(connection);
+    }
+
+    public DownloadClient downloads() {
+        return new DownloadClient(connection);
+    }
+
+    public TopicClient topics() {
+        return new TopicClient(connection);
+    }
+
+    public StateClient state() {
+        return new StateClient(connection);
+    }
+
+    public QueryClient queries() {
+        return new QueryClient(connection);
+    }
+
+    /** Returns the {@code host:port} of the admin API. */
+    public String address() {
+        return address.hostAndPort();
+    }
+
+    /** Returns a path in the node's state directory, which only the node's user can read. */
+    public Path stateFile(String name) {
+        return address.tokenFile().resolveSibling(name);
+    }
+
+    /** Returns whether anything responds at the address, healthy or not. */
+    public boolean isReachable() {
+        try {
+            connection.probe();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Creates a single-use login code for the console. */
+    public ConsoleCode consoleCode(boolean readOnly) {
+        return connection.post("/v1/console", readOnly ? Map.of("readOnly", true) : Map.of(), ConsoleCode.class);
+    }
+
+    public NodeStatus status() {
+        return connection.get("/v1/status", NodeStatus.class);
+    }
+
+    /** Returns the members of the group, sorted by name. */
+    public List<MemberLine> members() {
+        return connection.get("/v1/members", Members.class).members();
+    }
+
+    public TreeReport tree() {
+        return connection.get("/v1/tree", TreeReport.class);
+    }
+
+    /** Returns how a member chose its parent. */
+    public WhyReport why(String member) {
+        return connection.get("/v1/members/" + UrlText.segment(member) + "/why", WhyReport.class);
+    }
+
+    /** Returns the last {@code limit} entries of the event log, oldest first. */
+    public List<JournalEntry> events(int limit) {
+        return connection.get("/v1/journal?limit=" + limit, Events.class).entries();
+    }
+
+    public NodeLimits limits() {
+        return connection.get("/v1/limits", NodeLimits.class);
+    }
+
+    /**
+     * Changes some bandwidth limits, and returns all of them.
+     *
+     * @param changes rates in the syntax of {@link BitRate}, for {@code up}, {@code down} or {@code source}
+     */
+    public NodeLimits changeLimits(Map<String, String> changes) {
+        return connection.post("/v1/limits", changes, NodeLimits.class);
+    }
+
+    /** Reloads the node's configuration and certificates. */
+    public ReloadReport reload() {
+        return connection.post("/v1/reload", Map.of(), ReloadReport.class);
+    }
+
+    /** Asks the node to leave, and returns once it has started to. */
+    public void leave() {
+        connection.post("/v1/leave", Map.of());
+    }
+}

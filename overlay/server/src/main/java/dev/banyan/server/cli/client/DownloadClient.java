@@ -1,0 +1,92 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.server.admin.json.FetchHeaders;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The admin API calls for content from origins. See {@link AdminClient} for threads and errors. */
+public final class DownloadClient {
+    private final AdminConnection connection;
+
+    DownloadClient(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * Downloads content through the node. Returns the response whatever its status; the caller closes the body.
+     *
+     * @param position the offset of the first byte
+     * @param requestId the same for all attempts of one command, so that the node continues the same request
+     */
+    public StreamedResponse fetch(URI uri, FetchOptions options, long position, String requestId) throws IOException {
+        Map<String, Object> request = request(uri, options);
+        if (options.onlyFromGroup()) {
+            request.put("onlyFromGroup", true);
+        }
+        request.put("position", position);
+        return connection.postStreaming("/v1/fetch", request, Duration.ZERO, Map.of(FetchHeaders.REQUEST, requestId));
+    }
+
+    /** Returns the error to show for a failed response of {@link #fetch}. */
+    public CommandFailedException rejection(int status, String body) {
+        return connection.rejection(status, body);
+    }
+
+    /**
+     * Starts copying content into the caches of other members.
+     *
+     * @param to names and labels of the recipients; empty for all members
+     * @param count if positive, that many arbitrary members are the recipients instead
+     * @param onWait called once if the node must wait before it can start
+     */
+    public SendReport preload(URI uri, FetchOptions options, List<String> to, int count, Runnable onWait) {
+        Map<String, Object> request = request(uri, options);
+        if (count > 0) {
+            request.put("to", count);
+        } else if (!to.isEmpty()) {
+            request.put("to", to);
+        }
+        try {
+            StreamedResponse response =
+                    connection.postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
+            try (InputStream body = response.body()) {
+                int first = body.read();
+                if (first == '\n') {
+                    onWait.run();
+                }
+                String json = (char) first + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+                UploadReport report =
+                        connection.read(new PlainHttp.Response(response.status(), json), UploadReport.class);
+                if (report.sent() == null) {
+                    throw connection.rejection(response.status(), json);
+                }
+                return report.sent();
+            }
+        } catch (IOException e) {
+            throw connection.unreachable(e);
+        }
+    }
+
+    private static Map<String, Object> request(URI uri, FetchOptions options) {
+        Map<String, Object> request = new LinkedHashMap<>();
+        request.put("url", uri.toString());
+        options.digest().ifPresent(digest -> request.put("digest", digest));
+        if (!options.headers().isEmpty()) {
+            request.put("headers", options.headers());
+        }
+        if (options.limitBitsPerSecond() > 0) {
+            request.put("limit", Long.toString(options.limitBitsPerSecond()));
+        }
+        return request;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+
+/** An open response of newline-delimited JSON. Read it once, with {@link #forEach}. */
+public final class LineStream {
+    private final InputStream body;
+    private final String name;
+
+    /** Consumes the lines of a stream. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Handles one line, and returns whether to continue.
+         *
+         * @throws IOException if the line is malformed
+         */
+        boolean handle(String line) throws IOException;
+    }
+
+    LineStream(InputStream body, String name) {
+        this.body = body;
+        this.name = name;
+    }
+
+    /**
+     * Passes each line to the handler, except the empty ones, which are heartbeats. Then closes the stream.
+     *
+     * @return true if the node ended the stream, false if the handler did
+     * @throws CommandFailedException if the connection is lost
+     */
+    public boolean forEach(Handler handler) {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (!line.isEmpty() && !handler.handle(line)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    name + " was interrupted: " + e.getMessage()
+                            + "; the node may have stopped, or the output was not read for too long",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands binary messages to a node over a WebSocket of its admin interface, on a thread of their own, while the node tells what becomes of
+ * them.
+ *
+ * @param <R> what the node says at the end
+ */
+public final class MessageSocket<R> implements WebSocket.Listener {
+    /** More than the longest message of any node. */
+    public static final int MESSAGE_BYTES_MAX = 1 << 28;
+
+    private static final long FINAL_REPORT_MILLIS = 2000;
+    private static final String END = "{\"end\":true}";
+
+    private final ReportParser<R> parser;
+    private final CompletableFuture<R> result = new CompletableFuture<>();
+    private final StringBuilder report = new StringBuilder();
+
+    /** Where messages come from. */
+    public interface Messages {
+        /** Hands over one after the other; blocks. */
+        void sendTo(Sink sink) throws IOException;
+    }
+
+    /** Where messages go to. */
+    public interface Sink {
+        /** Returns when it has been awaitSent. */
+        void accept(byte[] message) throws IOException;
+    }
+
+    /** Understands the node. */
+    interface ReportParser<R> {
+        /**
+         * Takes what the node says.
+         *
+         * @return the result; null as long as there is none
+         * @throws IOException if the node says that it goes no further, and why
+         */
+        @Nullable
+        R parse(String json) throws IOException;
+    }
+
+    private MessageSocket(ReportParser<R> parser) {
+        this.parser = parser;
+    }
+
+    /**
+     * Sends all messages and waits for what the node says at the end.
+     *
+     * @param errorPrefix begins the message for the user if something fails
+     * @throws CommandFailedException if the node does not answer, refuses, or breaks off
+     */
+    static <R> R send(
+            AdminConnection connection, String target, Messages messages, ReportParser<R> parser, String errorPrefix) {
+        MessageSocket<R> socket = new MessageSocket<>(parser);
+        WebSocket open = connection.webSocket(target, socket);
+        // Whoever reads a terminal cannot be stopped, and must not keep this process when the node has said why nothing
+        // more goes.
+        Thread sender = new Thread(() -> socket.send(open, messages), "banyan-sender");
+        sender.setDaemon(true);
+        sender.start();
+        try {
+            return socket.result.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        } catch (ExecutionException e) {
+            throw new CommandFailedException(
+                    errorPrefix + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
+        } finally {
+            open.abort();
+        }
+    }
+
+    private void send(WebSocket open, Messages messages) {
+        try {
+            messages.sendTo(message -> awaitSent(open.sendBinary(ByteBuffer.wrap(message), true)));
+            awaitSent(open.sendText(END, true));
+        } catch (ConnectionLostException e) {
+            // What the node said before says more, and may still be on its way here.
+            CompletableFuture.delayedExecutor(FINAL_REPORT_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> result.completeExceptionally(e));
+        } catch (IOException | RuntimeException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    private static final class ConnectionLostException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ConnectionLostException(Throwable cause) {
+            super("the connection to the node was lost: " + cause.getMessage(), cause);
+        }
+    }
+
+    private static void awaitSent(CompletableFuture<WebSocket> sent) throws IOException {
+        try {
+            sent.join();
+        } catch (CompletionException e) {
+            throw new ConnectionLostException(Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+        report.append(text);
+        if (last) {
+            onReport(report.toString());
+            report.setLength(0);
+        }
+        from.request(1);
+        return null;
+    }
+
+    private void onReport(String text) {
+        try {
+            R end = parser.parse(text);
+            if (end != null) {
+                result.complete(end);
+            }
+        } catch (IOException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+        result.completeExceptionally(new IOException("the node closed the connection before the upload was complete"));
+        return null;
+    }
+
+    @Override
+    public void onError(WebSocket from, Throwable error) {
+        result.completeExceptionally(new ConnectionLostException(error));
+    }
+}

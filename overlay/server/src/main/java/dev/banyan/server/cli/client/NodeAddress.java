@@ -1,0 +1,126 @@
+package dev.banyan.server.cli.client;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Where the admin interface of a node is, as its configuration says.
+ *
+ * @param config the node's configuration file
+ * @param hostAndPort {@code host:port}
+ * @param tokenFile where the node writes what opens the interface
+ */
+public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
+    private static final String HOST = "banyan.admin.host";
+    private static final String PORT = "banyan.admin.port";
+    private static final String STATE_DIRECTORY = "banyan.state-directory";
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^\\s:/]+):[0-9]{1,5}");
+    private static final Pattern TOKEN = Pattern.compile("[!-~]+");
+
+    /**
+     * Reads the configuration, and what the running node wrote to its state directory if no port is configured.
+     *
+     * @param overrides {@code KEY=VALUE} each
+     * @throws ConfigException if the configuration cannot be read
+     * @throws CommandFailedException if the node has not recordedAddress its port
+     */
+    public static NodeAddress find(Path config, List<String> overrides) {
+        Config settings = overrides.isEmpty()
+                ? NodeConfig.glance(config)
+                : NodeConfig.load(config, overrides).config();
+        String state = settings.getString(STATE_DIRECTORY);
+        if (state.isEmpty()) {
+            throw new ConfigException.Generic(config + ": " + STATE_DIRECTORY
+                    + " is not set; set it, because commands read the admin token from that directory");
+        }
+        int port = settings.getInt(PORT);
+        String address = port == 0
+                ? recordedAddress(config, Path.of(state, "admin.address"))
+                : reachable(settings.getString(HOST)) + ":" + port;
+        return new NodeAddress(config, address, Path.of(state, "admin.token"));
+    }
+
+    /** Whoever listens everywhere is reached at home. */
+    private static String reachable(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return inUrl(address.isAnyLocalAddress() ? LOOPBACK : host);
+        } catch (UnknownHostException e) {
+            throw new CommandFailedException(HOST + ": cannot resolve the host '" + host + "'; use an IP address", e);
+        }
+    }
+
+    private static String inUrl(String host) {
+        return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    private static String recordedAddress(Path config, Path file) {
+        String address;
+        try {
+            address = Files.readString(file).strip();
+        } catch (NoSuchFileException e) {
+            throw new CommandFailedException(
+                    "the node configured in " + config + " is not running: its address file " + file
+                            + " does not exist; " + howToStart(config),
+                    e);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+        if (!HOST_AND_PORT.matcher(address).matches()) {
+            throw new CommandFailedException(
+                    file + " does not contain an address (host:port); remove it and restart the node configured in "
+                            + config);
+        }
+        return address;
+    }
+
+    /**
+     * What opens the admin interface; a secret.
+     *
+     * @throws CommandFailedException if it cannot be read
+     */
+    String token() {
+        String token;
+        try {
+            token = Files.readString(tokenFile).strip();
+        } catch (IOException e) {
+            throw unreadable(tokenFile, e);
+        }
+        if (!TOKEN.matcher(token).matches()) {
+            throw new CommandFailedException(tokenFile + " does not contain a token; restart the node to rewrite it");
+        }
+        return token;
+    }
+
+    private static CommandFailedException unreadable(Path file, IOException e) {
+        String why = e instanceof NoSuchFileException
+                ? "no such file; the node writes it at startup, so check that --node names its configuration"
+                        + " and that relative paths in it are valid from "
+                        + Path.of("").toAbsolutePath()
+                : e instanceof AccessDeniedException
+                        ? "permission denied; run this as the user that runs the node"
+                        : e.toString();
+        return new CommandFailedException("cannot read " + file + ": " + why, e);
+    }
+
+    /** What to do when nothing answers, half a sentence. */
+    String howToStart() {
+        return howToStart(config);
+    }
+
+    private static String howToStart(Path config) {
+        return "start it with 'banyan node --config " + config + "'";
+    }
+}

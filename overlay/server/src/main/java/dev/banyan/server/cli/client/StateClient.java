@@ -1,0 +1,55 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.admin.json.ValueLine;
+import java.util.List;
+import java.util.Map;
+
+/** The admin API calls for replicated state. See {@link AdminClient} for threads and errors. */
+public final class StateClient {
+    private final AdminConnection connection;
+
+    record Tables(List<String> tables) {
+        Tables {
+            tables = List.copyOf(tables);
+        }
+    }
+
+    record Values(List<ValueLine> values) {
+        Values {
+            values = List.copyOf(values);
+        }
+    }
+
+    StateClient(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Returns the names of the tables in which a member has a value. */
+    public List<String> tables() {
+        return connection.get("/v1/state", Tables.class).tables();
+    }
+
+    /** Returns the values in a table, sorted by member. */
+    public List<ValueLine> values(String table) {
+        return connection.get(path(table), Values.class).values();
+    }
+
+    /** Sets the node's own value. */
+    public void put(String table, String value) {
+        connection.post(path(table), Map.of("value", value));
+    }
+
+    /** Removes the node's own value. */
+    public void remove(String table) {
+        connection.post(path(table) + "/remove", Map.of());
+    }
+
+    /** Streams the current values and then each change, as {@link ValueLine}s. */
+    public LineStream watch(String table) {
+        return connection.lines(path(table) + "/changes", "the change stream");
+    }
+
+    private static String path(String table) {
+        return "/v1/state/" + UrlText.segment(table);
+    }
+}

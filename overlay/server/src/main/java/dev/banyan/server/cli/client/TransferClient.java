@@ -1,0 +1,186 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.cli.client.MessageSocket.Messages;
+import dev.banyan.tree.config.BitRate;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
+public final class TransferClient {
+    /** How long progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final int UPLOAD_PART_BYTES = 1 << 17;
+
+    private final AdminConnection connection;
+
+    record Transfers(List<TransferReport> transfers) {
+        Transfers {
+            transfers = List.copyOf(transfers);
+        }
+    }
+
+    TransferClient(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Returns the node's transfers, oldest first. */
+    public List<TransferReport> list() {
+        return connection.get("/v1/transfers", Transfers.class).transfers();
+    }
+
+    /** Returns the progress of each recipient, as far as the node knows it. */
+    public TransferMembers recipients(String id) {
+        return connection.get("/v1/transfers/" + id + "/members", TransferMembers.class);
+    }
+
+    /**
+     * Starts sending a file or a directory that the node reads itself.
+     *
+     * @param file an absolute path on the node
+     * @param name the name under which recipients store it; empty for its own
+     */
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        try {
+            PlainHttp.Response response = connection.exchange("/v1/send", sendRequest(file, name, options));
+            String json = response.body().stripLeading();
+            // While it scans a large directory, the node has already sent a success status.
+            if (json.startsWith("{\"error\":")) {
+                throw connection.rejection(response.status(), json);
+            }
+            return connection.read(response, SendReport.class);
+        } catch (IOException e) {
+            throw connection.unreachable(e);
+        }
+    }
+
+    private static Map<String, Object> sendRequest(Path file, Optional<String> name, SendOptions options) {
+        List<String> to = options.receivers();
+        DirectoryOptions directory = options.directory();
+        Map<String, Object> request = new LinkedHashMap<>();
+        request.put("file", file.toString());
+        name.ifPresent(other -> request.put("name", other));
+        if (options.limitBitsPerSecond() > 0) {
+            request.put("limit", new BitRate(options.limitBitsPerSecond()).toString());
+        }
+        if (!to.isEmpty()) {
+            request.put("to", to);
+        }
+        if (!directory.exclude().isEmpty()) {
+            request.put("exclude", directory.exclude());
+        }
+        if (!directory.include().isEmpty()) {
+            request.put("include", directory.include());
+        }
+        if (directory.withOwners()) {
+            request.put("owners", true);
+        }
+        if (directory.keepVersions() != DirectoryOptions.defaults().keepVersions()) {
+            request.put("keepVersions", directory.keepVersions());
+        }
+        if (options.rehearsal()) {
+            request.put("dryRun", true);
+        }
+        return request;
+    }
+
+    /**
+     * Uploads a stream to the node, which sends it as it arrives. Returns when the stream has ended.
+     *
+     * @param limit each node's upload limit for this transfer
+     * @param to names and labels of the recipients; empty for all members
+     */
+    public SendReport send(InputStream content, String name, Optional<BitRate> limit, List<String> to) {
+        String target = "/v1/send?name=" + UrlText.encoded(name)
+                + limit.map(rate -> "&limit=" + UrlText.encoded(rate.toString()))
+                        .orElse("") + UrlText.recipients(to);
+        Messages parts = sink -> {
+            for (byte[] part = content.readNBytes(UPLOAD_PART_BYTES);
+                    part.length > 0;
+                    part = content.readNBytes(UPLOAD_PART_BYTES)) {
+                sink.accept(part);
+            }
+        };
+        return MessageSocket.send(connection, target, parts, TransferClient::uploadResult, "the transfer failed");
+    }
+
+    private static @Nullable SendReport uploadResult(String json) throws IOException {
+        UploadReport report = Json.read(json, UploadReport.class);
+        if (report.error() != null) {
+            throw new IOException(report.error());
+        }
+        return report.sent();
+    }
+
+    /** Returns the progress of a transfer whose source is this node. Retries for a few seconds if the node is unavailable. */
+    public SendReport progress(String id) {
+        long startNanos = System.nanoTime();
+        while (true) {
+            boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
+            try {
+                PlainHttp.Response response = connection.exchange("/v1/transfers/" + id, null);
+                if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
+                    return connection.read(response, SendReport.class);
+                }
+            } catch (IOException e) {
+                if (!mayRetry) {
+                    throw connection.unreachable(e);
+                }
+            }
+            Waiting.pause(RETRY_INTERVAL);
+        }
+    }
+
+    /** Sets each node's upload limit for a transfer whose source is this node; 0 removes it. */
+    public SendReport limit(String id, BitRate limit) {
+        return connection.post("/v1/transfers/" + id + "/limit", Map.of("limit", limit.toString()), SendReport.class);
+    }
+
+    /** Cancels a transfer whose source is this node, on all members. */
+    public SendReport cancel(String id) {
+        return connection.post("/v1/transfers/" + id + "/cancel", Map.of(), SendReport.class);
+    }
+
+    /** Returns every member's versions of one directory, or of all directories. */
+    public ReleasesReport releases(Optional<String> directory) {
+        return connection.get(
+                "/v1/releases"
+                        + directory
+                                .map(name -> "?name=" + UrlText.encoded(name))
+                                .orElse(""),
+                ReleasesReport.class);
+    }
+
+    /**
+     * Starts a rollback.
+     *
+     * @param version the leading digits of the version ID; empty for the previous version
+     * @param to names and labels of members; empty for all
+     */
+    public SendReport rollback(String directory, Optional<String> version, List<String> to) {
+        Map<String, Object> request = new LinkedHashMap<>();
+        version.ifPresent(digits -> request.put("version", digits));
+        if (!to.isEmpty()) {
+            request.put("to", to);
+        }
+        return connection.post("/v1/releases/" + UrlText.segment(directory) + "/rollback", request, SendReport.class);
+    }
+}

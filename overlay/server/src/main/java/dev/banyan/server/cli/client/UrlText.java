@@ -1,0 +1,29 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.cli.CommandFailedException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Encodes user input for the URLs of the admin API. */
+final class UrlText {
+    private UrlText() {}
+
+    /** Returns the {@code to} parameter to append to a query, or nothing if all members are recipients. */
+    static String recipients(List<String> to) {
+        return to.isEmpty() ? "" : "&to=" + encoded(String.join(",", to));
+    }
+
+    /** Encodes a path segment. Rejects the names that URL normalisation would remove. */
+    static String segment(String name) {
+        if (name.isEmpty() || name.equals(".") || name.equals("..")) {
+            throw new CommandFailedException("'" + name + "' is not a valid name");
+        }
+        return encoded(name);
+    }
+
+    /** A text as it stands in any part of an address. */
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,46 @@
+package dev.banyan.server.cli.download;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Where {@code get} reads content: from a running node or from the origin. One thread. */
+interface ContentSource {
+    /**
+     * The content from a position on.
+     *
+     * @param bytes of the whole content; {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN} if only its end tells
+     * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
+     * @param version equal only for parts of the same content
+     */
+    record Opened(InputStream body, long bytes, String from, String version) {}
+
+    /** The origin is unreachable or overloaded. */
+    final class Outage extends IOException {
+        private static final long serialVersionUID = 1;
+
+        final boolean answered;
+        final transient Optional<Duration> retryAfter;
+
+        /** @param answered whether the origin sent a status */
+        Outage(String message, boolean answered, Optional<Duration> retryAfter) {
+            super(message);
+            this.answered = answered;
+            this.retryAfter = retryAfter;
+        }
+    }
+
+    /** The origin cannot prove that it still serves the content that was begun. */
+    final class Changed extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /**
+     * Opens the content.
+     *
+     * @throws IOException if another attempt, another source or a restart may succeed
+     * @throws dev.banyan.server.cli.CommandFailedException if it cannot be had
+     */
+    Opened open(long position) throws IOException;
+}

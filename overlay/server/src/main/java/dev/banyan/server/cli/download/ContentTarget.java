@@ -1,0 +1,176 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Where fetched content goes: stdout, or a file that appears whole or not at all. One thread writes; any thread may close it. */
+final class ContentTarget implements AutoCloseable {
+    private final @Nullable Path file;
+    private final @Nullable Path part;
+    private final OutputStream out;
+    private final Optional<String> digest;
+    private final MessageDigest found;
+    private @Nullable String foundDigest;
+    private long bytes;
+    private volatile boolean closed;
+
+    private ContentTarget(@Nullable Path file, @Nullable Path part, OutputStream out, Optional<String> digest) {
+        this.file = file;
+        this.part = part;
+        this.out = out;
+        this.digest = digest;
+        try {
+            this.found = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform must have SHA-256", e);
+        }
+    }
+
+    /** @param digest that the content must have, {@code sha256:} and hexadecimal digits */
+    static ContentTarget stdout(OutputStream stdout, Optional<String> digest) {
+        return new ContentTarget(null, null, stdout, digest);
+    }
+
+    /** As {@link #stdout}, to a file, which is replaced if it exists. */
+    static ContentTarget file(Path file, Optional<String> digest) {
+        Path absolute = followed(file.toAbsolutePath().normalize());
+        if (Files.isDirectory(absolute)) {
+            throw new CommandFailedException(file + " is a directory (-o); give a file name");
+        }
+        if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
+            return device(absolute, digest);
+        }
+        // Not after the file, whose name may be as long as a name can be. Containers share volumes and process IDs.
+        Path part = absolute.resolveSibling(
+                ".banyan-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".part");
+        try {
+            FileOutputStream out = new FileOutputStream(part.toFile());
+            // For a signal, which ends the process without close().
+            part.toFile().deleteOnExit();
+            return new ContentTarget(absolute, part, out, digest);
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    "cannot create a temporary file next to " + file + " (-o): " + e.getMessage(), e);
+        }
+    }
+
+    /** Where a link leads, so that it stays one. */
+    private static Path followed(Path file) {
+        try {
+            return Files.exists(file) ? file.toRealPath() : file;
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot resolve " + file + " (-o): " + e.getMessage(), e);
+        }
+    }
+
+    /** A device or a pipe is written to; nothing can take its place. */
+    private static ContentTarget device(Path device, Optional<String> digest) {
+        try {
+            return new ContentTarget(device, null, new FileOutputStream(device.toFile()), digest);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot write " + device + " (-o): " + e.getMessage(), e);
+        }
+    }
+
+    /** How much has been written. */
+    long bytes() {
+        return bytes;
+    }
+
+    void write(byte[] content, int length) {
+        requireOpen();
+        try {
+            out.write(content, 0, length);
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    "cannot write " + (part == null ? "to stdout" : part) + ": " + e.getMessage(), e);
+        }
+        if (digest.isPresent()) {
+            found.update(content, 0, length);
+        }
+        bytes += length;
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new CommandFailedException("the download was aborted");
+        }
+    }
+
+    /** Whether {@link #restart} is possible: what went to a pipe cannot be taken back. */
+    boolean canRestart() {
+        return part != null || bytes == 0;
+    }
+
+    /** Discards what has been written. */
+    void restart() {
+        try {
+            if (part != null && out instanceof FileOutputStream file) {
+                file.getChannel().truncate(0);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot write " + part + ": " + e.getMessage(), e);
+        }
+        found.reset();
+        foundDigest = null;
+        bytes = 0;
+    }
+
+    /** Whether the content has the required digest, if there is one. Only after the last write. */
+    boolean hasDigest() {
+        return digest.isEmpty() || digest.get().equals(foundDigest());
+    }
+
+    private String foundDigest() {
+        if (foundDigest == null) {
+            foundDigest = "sha256:" + HexFormat.of().formatHex(found.digest());
+        }
+        return foundDigest;
+    }
+
+    /** All of it is written: the file gets its name, if the digest is right. */
+    void finish() {
+        requireOpen();
+        if (digest.isPresent() && !hasDigest()) {
+            throw new CommandFailedException("the content has the digest " + foundDigest() + ", not " + digest.get()
+                    + " (--digest)" + (file == null ? "" : "; nothing was written"));
+        }
+        try {
+            out.flush();
+            if (part != null && file != null) {
+                out.close();
+                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot write " + (file == null ? "to stdout" : file) + ": " + e, e);
+        }
+    }
+
+    /** Removes what is not finished. */
+    @Override
+    public void close() {
+        closed = true;
+        if (file == null) {
+            return;
+        }
+        try {
+            out.close();
+            if (part != null) {
+                Files.deleteIfExists(part);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot close " + (part == null ? file : part) + ": " + e, e);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.cli.Console;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The logins in the netrc file of the user who runs a command. Nodes never read one. The {@code default} entry is ignored, because it would
+ * send a password to every server.
+ */
+final class Netrc {
+    private static final Pattern TOKEN = Pattern.compile("\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<bare>\\S+)");
+    private static final Pattern MACRO = Pattern.compile("(?ms)^[ \\t]*macdef\\s.*?(^[ \\t]*$|\\z)");
+
+    /** {@code user:password} by host, in lower case. */
+    private final Map<String, String> logins;
+
+    private Netrc(Map<String, String> logins) {
+        this.logins = logins;
+    }
+
+    /** Reads the file that {@code NETRC} names, else {@code .netrc} in the home directory. An unreadable file is reported and skipped. */
+    static Netrc read(Console console, Map<String, String> environment) {
+        String named = environment.getOrDefault("NETRC", "");
+        Path file = named.isEmpty()
+                ? Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")), ".netrc")
+                : Path.of(named);
+        try {
+            boolean isAbsent = named.isEmpty() && !Files.exists(file);
+            return parse(isAbsent ? "" : new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            console.note("banyan: ignoring " + file + ", which cannot be read: " + e);
+            return parse("");
+        }
+    }
+
+    static Netrc parse(String text) {
+        Map<String, String> logins = new HashMap<>();
+        Map<String, String> entry = new HashMap<>();
+        Iterator<String> tokens = tokens(text).iterator();
+        while (tokens.hasNext()) {
+            String keyword = tokens.next().toLowerCase(Locale.ROOT);
+            if (keyword.equals("machine") || keyword.equals("default")) {
+                add(entry, logins);
+                entry.clear();
+            }
+            if (List.of("machine", "login", "password", "account").contains(keyword) && tokens.hasNext()) {
+                entry.put(keyword, tokens.next());
+            }
+        }
+        add(entry, logins);
+        return new Netrc(logins);
+    }
+
+    private static List<String> tokens(String text) {
+        String lines = text.replace("\uFEFF", "").replaceAll("\r\n?", "\n");
+        List<String> tokens = new ArrayList<>();
+        for (String line : MACRO.matcher(lines).replaceAll("").lines().toList()) {
+            Matcher token = TOKEN.matcher(line);
+            String previous = "";
+            // A password can start with '#'.
+            while (token.find() && (!token.group().startsWith("#") || previous.equals("password"))) {
+                String quoted = token.group("quoted");
+                previous = quoted == null ? token.group("bare") : quoted.replaceAll("\\\\(.)", "$1");
+                tokens.add(previous);
+            }
+        }
+        return tokens;
+    }
+
+    private static void add(Map<String, String> entry, Map<String, String> logins) {
+        String host = entry.get("machine");
+        if (host != null && (entry.containsKey("login") || entry.containsKey("password"))) {
+            logins.putIfAbsent(
+                    host.toLowerCase(Locale.ROOT),
+                    entry.getOrDefault("login", "") + ":" + entry.getOrDefault("password", ""));
+        }
+    }
+
+    /** {@code user:password} for a host. */
+    Optional<String> login(String host) {
+        return Optional.ofNullable(logins.get(host.toLowerCase(Locale.ROOT)));
+    }
+
+    /** The options with the login for the URL's host, unless the URL or a header has credentials already. */
+    FetchOptions addLogin(URI uri, FetchOptions options) {
+        HttpUrl url = HttpUrl.of(uri);
+        Optional<String> login = login(url.bareHost());
+        if (login.isEmpty()
+                || url.credentials().isPresent()
+                || OriginSettings.defaults().http().sharing().isSigned(url)
+                || options.headers().keySet().stream().anyMatch("Authorization"::equalsIgnoreCase)) {
+            return options;
+        }
+        Map<String, String> headers = new HashMap<>(options.headers());
+        headers.put("Authorization", Origin.basicAuthorization(login.get()));
+        return options.withHeaders(headers);
+    }
+}

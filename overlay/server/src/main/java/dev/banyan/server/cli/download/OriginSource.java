@@ -1,0 +1,62 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads content from its origin, without a node. */
+final class OriginSource implements ContentSource {
+    private final Origin origin;
+    private final OriginRequest request;
+    /** What the last response described; null before the first. */
+    private @Nullable OriginContent content;
+
+    OriginSource(Origin origin, OriginRequest request) {
+        this.origin = origin;
+        this.request = request;
+    }
+
+    @Override
+    public Opened open(long position) throws IOException {
+        try {
+            return position == 0 ? start() : resume(position);
+        } catch (OriginException e) {
+            if (e.isChanged()) {
+                throw new Changed();
+            }
+            if (e.isWorthRetrying()) {
+                throw new Outage(String.valueOf(e.getMessage()), e.status() > 0, e.retryAfter());
+            }
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Opened start() throws OriginException {
+        Origin.Opened response = origin.get(request);
+        content = response.content();
+        return opened(response.content(), response.body().orElseThrow());
+    }
+
+    private Opened resume(long position) throws OriginException {
+        OriginContent known = content;
+        if (known == null) {
+            // A node supplied the first part.
+            Origin.Opened checked = origin.check(request);
+            checked.body().ifPresent(Origin::close);
+            known = checked.content();
+            content = known;
+        }
+        return opened(known, origin.open(known, position));
+    }
+
+    private static Opened opened(OriginContent content, InputStream body) {
+        String version = content.representation().version().map(CacheKeys::hash).orElse("");
+        return new Opened(body, content.bytes(), "ORIGIN", version);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.fetch.NotSharedException;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. One thread. */
+final class ResumableDownload {
+    private static final int PART_BYTES = 64 * 1024;
+    private static final int RESTARTS_MAX = 3;
+    /** A node closes connections that are idle for longer than this, also while it waits for the origin. */
+    private static final Duration NODE_IDLE_MIN = Duration.ofSeconds(2);
+
+    private final Console console;
+    private final String url;
+    private final ContentTarget target;
+    private final Function<String, ContentSource> direct;
+    private final boolean showsProgress;
+    private final Retries retries;
+
+    private @Nullable Progress progress;
+    private String from = "UNDECIDED";
+    private String version = "";
+    private boolean resumed;
+    private int restarts;
+
+    /**
+     * Prepares a download.
+     *
+     * @param url without secrets, for messages
+     * @param direct given the reason, supplies the source that replaces the node
+     * @param timeout bounds waits that the origin requests
+     */
+    ResumableDownload(
+            Console console,
+            String url,
+            ContentTarget target,
+            Function<String, ContentSource> direct,
+            boolean showsProgress,
+            Duration timeout) {
+        this.console = console;
+        this.url = url;
+        this.target = target;
+        this.direct = direct;
+        this.showsProgress = showsProgress;
+        this.retries = Retries.upTo(timeout);
+    }
+
+    /** Downloads everything. Returns where the content came from. */
+    String run(ContentSource first) {
+        ContentSource source = first;
+        try {
+            while (true) {
+                long startNanos = System.nanoTime();
+                try {
+                    copy(source.open(target.bytes()));
+                    if (!resumed || target.hasDigest() || !target.canRestart()) {
+                        return from;
+                    }
+                    // The parts may have come from different content.
+                    restart();
+                } catch (ContentSource.Changed e) {
+                    restart();
+                } catch (NotSharedException e) {
+                    source = direct.apply(String.valueOf(e.getMessage()));
+                } catch (ContentSource.Outage e) {
+                    pause(e, e.answered, e.retryAfter);
+                } catch (IOException e) {
+                    source = afterInterruption(source, e, Duration.ofNanos(System.nanoTime() - startNanos));
+                }
+            }
+        } finally {
+            closeProgress();
+        }
+    }
+
+    private void copy(ContentSource.Opened opened) throws IOException {
+        try (InputStream body = opened.body()) {
+            resumed = target.bytes() > 0;
+            if (resumed && !version.equals(opened.version())) {
+                throw new ContentSource.Changed();
+            }
+            version = opened.version();
+            from = resumed ? from : opened.from();
+            boolean hasLength = opened.bytes() != OriginContent.UNKNOWN;
+            if (progress == null && showsProgress && hasLength) {
+                progress = console.steadyProgress("downloading", opened.bytes(), "");
+            }
+            byte[] part = new byte[PART_BYTES];
+            for (int length = body.read(part); length >= 0; length = body.read(part)) {
+                target.write(part, length);
+                if (progress != null) {
+                    progress.reached(target.bytes());
+                }
+            }
+            if (hasLength && target.bytes() != opened.bytes()) {
+                throw new IOException(
+                        "the response ended after " + target.bytes() + " of " + opened.bytes() + " bytes");
+            }
+        }
+    }
+
+    private ContentSource afterInterruption(ContentSource source, IOException failure, Duration lasted) {
+        if (source instanceof NodeSource node) {
+            if (!node.isReachable()) {
+                return direct.apply("the node no longer responds");
+            }
+            if (lasted.compareTo(NODE_IDLE_MIN) >= 0) {
+                // The node has time limits of its own, and reports the failure in the next response.
+                return source;
+            }
+        }
+        pause(failure, false, Optional.empty());
+        return source;
+    }
+
+    private void pause(IOException failure, boolean answered, Optional<Duration> retryAfter) {
+        String requested = retryAfter.map(Durations::text).orElse("");
+        Duration wait = retries.afterOutage(answered, retryAfter, target.bytes(), System.nanoTime())
+                .orElseThrow(() -> new CommandFailedException(
+                        "cannot download " + url + ": " + failure.getMessage()
+                                + (requested.isEmpty()
+                                        ? ""
+                                        : "; the origin requests a retry after " + requested
+                                                + ", which exceeds --timeout"),
+                        failure));
+        if (!requested.isEmpty()) {
+            console.note("banyan: retrying after " + requested + ", as the origin requests");
+        }
+        Waiting.pause(wait);
+    }
+
+    private void restart() {
+        String problem = url + " changed at the origin during the download, or cannot be resumed safely";
+        if (!target.canRestart() || restarts++ == RESTARTS_MAX) {
+            throw new CommandFailedException(problem + "; repeat the command");
+        }
+        closeProgress();
+        console.note("banyan: " + problem + "; starting again");
+        target.restart();
+    }
+
+    private void closeProgress() {
+        if (progress != null) {
+            progress.close();
+            progress = null;
+        }
+    }
+}

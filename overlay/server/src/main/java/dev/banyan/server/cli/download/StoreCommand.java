@@ -1,0 +1,199 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.ContentCache.Item;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.SharingRules;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan store}: entries a node keeps of web servers and registries. The node need not run. */
+@Command(
+        name = "store",
+        description = {
+            "Inspect and manage the download cache.",
+            "The cache (banyan.origin.directory) contains files and image layers downloaded from"
+                    + " origins. When it reaches banyan.origin.limit, the least recently used entries are evicted."
+                    + " The node does not have to be running."
+        },
+        footer = {"banyan store list", "banyan store remove https://example.org/model.bin"})
+public final class StoreCommand {
+    private final Console console;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    /**
+     * What the store has, for programs.
+     *
+     * @param content its digest, or its address with its length and version
+     * @param usedSecondsAgo since somebody last used it
+     */
+    record Entry(String name, String content, long bytes, boolean whole, long usedSecondsAgo) {}
+
+    StoreCommand(Console console) {
+        this.console = console;
+    }
+
+    private ContentCache store() {
+        return node.store()
+                .orElseThrow(() -> new CommandFailedException(
+                        "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
+    }
+
+    /** Prints entries is there. */
+    @Command(
+            name = "list",
+            description = {"List the cache entries.", "The most recently used entry is listed last."},
+            footer = {"banyan store list"})
+    void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
+        Instant now = Instant.now();
+        List<Item> items = items(store());
+        if (json) {
+            console.printJson(items.stream()
+                    .map(item -> new Entry(item.name(), item.key(), item.bytes(), item.whole(), age(item, now)))
+                    .toList());
+            return;
+        }
+        Table table = new Table()
+                .name("name")
+                .figure("size", 0)
+                .text("", 0)
+                .figure("last used", 1)
+                .name("cache key");
+        items.forEach(item -> table.row(List.of(
+                item.name().isEmpty() ? item.path().getFileName().toString() : item.name(),
+                Format.bytes(item.bytes()),
+                item.whole() ? "" : "partial",
+                Format.duration(Duration.between(item.used(), now)) + " ago",
+                item.key().equals(item.name()) ? "" : item.key())));
+        if (items.isEmpty()) {
+            console.print("the cache is empty");
+        } else {
+            table.lines(console.resultColumns()).forEach(console::print);
+        }
+    }
+
+    private static long age(Item item, Instant now) {
+        return Math.max(0, Duration.between(item.used(), now).toSeconds());
+    }
+
+    /** Reads all content with a digest, and removes entries has another one. */
+    @Command(
+            name = "verify",
+            description = {
+                "Verify cache entries and delete corrupt ones.",
+                "Reads every entry whose digest is known. The exit code is 1 if any entry was corrupt."
+            },
+            footer = {"banyan store verify"})
+    void verify() {
+        ContentCache store = store();
+        int valid = 0;
+        List<Item> corrupt = new ArrayList<>();
+        List<Item> items = items(store);
+        for (Item item : items) {
+            ContentCache.Check check = check(store, item);
+            if (check == ContentCache.Check.RIGHT) {
+                valid++;
+            } else if (check == ContentCache.Check.WRONG) {
+                corrupt.add(item);
+                remove(store, item);
+                console.print("removed corrupt entry " + item.key());
+            }
+        }
+        int unknown = items.size() - valid - corrupt.size();
+        console.print(valid + " valid, " + corrupt.size() + " corrupt, " + unknown + " without a known digest");
+        if (!corrupt.isEmpty()) {
+            throw new CommandFailedException("the cache had corrupt entries; check the disk");
+        }
+    }
+
+    private static ContentCache.Check check(ContentCache store, Item item) {
+        try {
+            return store.check(item);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot read " + item.path() + ": " + e, e);
+        }
+    }
+
+    private static void remove(ContentCache store, Item item) {
+        if (!store.remove(item)) {
+            throw new CommandFailedException("cannot remove " + item.path() + "; the log shows the cause");
+        }
+    }
+
+    /** Removes some content. */
+    @Command(
+            name = "remove",
+            description = {"Remove entries from the cache.", "This is safe while the node is running."},
+            footer = {"banyan store remove https://example.org/model.bin"})
+    void remove(
+            @Parameters(
+                            paramLabel = "ENTRY",
+                            arity = "1..*",
+                            description = "A name or digest from 'banyan store list', or a URL.")
+                    List<String> entries) {
+        ContentCache store = store();
+        List<Item> items = items(store);
+        SharingRules rules = node.originSettings().http().sharing();
+        for (String typed : entries) {
+            Optional<HttpUrl> url = urlOf(typed);
+            String text = url.map(HttpUrl::toString).orElse(typed);
+            String key =
+                    url.filter(any -> !typed.contains("?#")).map(rules::address).orElse(typed);
+            List<Item> matching = items.stream()
+                    .filter(item -> matches(item, key) || item.key().equals(rules.upgradeKey(typed)))
+                    .toList();
+            if (matching.isEmpty()) {
+                throw new CommandFailedException("no cache entry matches '" + text + "'; 'banyan store list"
+                        + node.typed() + "' lists the entries");
+            }
+            for (Item item : matching) {
+                remove(store, item);
+                console.print("removed " + text + ", " + Format.bytes(item.bytes()));
+            }
+        }
+    }
+
+    private static Optional<HttpUrl> urlOf(String text) {
+        try {
+            return Optional.of(HttpUrl.parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The entries, with the keys that a node gives them when it upgrades the cache: those of earlier releases can hold secrets. */
+    private List<Item> items(ContentCache store) {
+        SharingRules rules = node.originSettings().http().sharing();
+        return store.items().stream()
+                .map(item -> new Item(
+                        item.path(),
+                        rules.upgradeKey(item.key()),
+                        item.name(),
+                        item.bytes(),
+                        item.used(),
+                        item.whole()))
+                .toList();
+    }
+
+    private static boolean matches(Item item, String text) {
+        return item.name().equals(text)
+                || item.key().equals(text)
+                || item.key().startsWith(text + " ")
+                || item.path().getFileName().toString().equals(text);
+    }
+}

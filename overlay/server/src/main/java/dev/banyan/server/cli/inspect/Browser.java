@@ -1,0 +1,63 @@
+package dev.banyan.server.cli.inspect;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The browser of whoever sits at this machine. */
+final class Browser {
+    private Browser() {}
+
+    /**
+     * What opens a file there; empty without a desktop, or over SSH, where the desktop is another machine's.
+     *
+     * @param system as {@code os.name} has it
+     */
+    static List<String> opener(String system, Map<String, String> environment) {
+        if (environment.containsKey("SSH_CONNECTION")) {
+            return List.of();
+        } else if (system.startsWith("Mac")) {
+            return List.of("open");
+        }
+        boolean desktop = environment.containsKey("DISPLAY") || environment.containsKey("WAYLAND_DISPLAY");
+        return desktop ? List.of("xdg-open") : List.of();
+    }
+
+    /**
+     * Opens an address that is a secret: other users of the machine see with what arguments programs run, so the browser gets a file that leads
+     * there, which only this user can read.
+     *
+     * @param opener of {@link #opener}
+     * @param page is written anew
+     * @return whether a program has taken it
+     */
+    static boolean open(List<String> opener, Path page, String address) {
+        try {
+            write(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0; url=" + address + "\">\n");
+            new ProcessBuilder(List.of(opener.get(0), page.toAbsolutePath().toString()))
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    private static void write(Path page, String text) throws IOException {
+        Files.deleteIfExists(page);
+        Set<StandardOpenOption> createNew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
+                page, createNew, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.tree.config.Durations;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan console}: opens the page on which a running node shows its group. */
+@Command(
+        name = "console",
+        description = {
+            "Open the node's web console.",
+            "Prints a single-use URL and, on a desktop, opens it in a browser. The browser session lasts"
+                    + " 12 hours or until the node stops.",
+            "The console shows the tree, transfers, topics, state and the event log. It can also change"
+                    + " limits and send files."
+        },
+        footer = {"banyan console", "banyan console --read-only --no-browser"})
+public final class ConsoleCommand implements Runnable {
+
+    private final Console console;
+
+    @Option(names = "--read-only", description = "Open a session that cannot change anything.")
+    private boolean readOnly;
+
+    @Option(names = "--no-browser", description = "Print the URL without opening a browser.")
+    private boolean noBrowser;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    ConsoleCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        AdminClient client = node.client();
+        ConsoleCode code = client.consoleCode(readOnly);
+        String address = "http://" + client.address() + code.path();
+        console.print(address);
+        List<String> opener = noBrowser || !console.outIsTerminal()
+                ? List.of()
+                : Browser.opener(System.getProperty("os.name", ""), System.getenv());
+        Path page = client.stateFile("console.html");
+        if (opener.isEmpty() || !Browser.open(opener, page, address)) {
+            console.note("open this single-use URL in a browser within "
+                    + Durations.text(Duration.ofSeconds(code.validSeconds())));
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.banyan.server.cli.inspect;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.LogLevel;
+import dev.banyan.server.cli.OwnLogging;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.doctor.Doctor;
+import dev.banyan.server.doctor.Finding;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan doctor}: what keeps a node from its work. */
+@Command(
+        name = "doctor",
+        description = {
+            "Diagnose problems with a node and suggest fixes.",
+            "Checks the configuration, addresses, ports, directories, disks, certificates, clock and"
+                    + " connectivity to the seed nodes. The node does not have to be running.",
+            "Run it on the node's machine as the node's user. The exit code is 1 if a problem is found."
+        },
+        footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
+public final class DoctorCommand implements Callable<Integer>, OwnLogging {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    /**
+     * The result for programs.
+     *
+     * @param running whether the node answered
+     */
+    record Report(boolean running, List<Finding> findings) {}
+
+    DoctorCommand(Console console) {
+        this.console = console;
+    }
+
+    /** What libraries complain about is what this command says in plain words. */
+    @Override
+    public void applyLogging() {
+        LogLevel.off.apply();
+    }
+
+    @Override
+    public Integer call() {
+        Report report = examine();
+        if (json) {
+            console.printJson(report);
+        } else {
+            report.findings()
+                    .forEach(finding -> console.print((finding.problem() ? "PROBLEM " : "note ") + finding.check()
+                            + ": " + finding.text().replaceAll("\\s*\\R\\s*", " ")));
+            if (report.findings().isEmpty()) {
+                console.print("no problems found; the node is " + (report.running() ? "running" : "not running"));
+            }
+        }
+        return report.findings().stream().anyMatch(Finding::problem) ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    private Report examine() {
+        OverlaySettings settings;
+        try {
+            settings = node.settings();
+        } catch (ConfigException e) {
+            return new Report(false, List.of(new Finding("configuration", true, String.valueOf(e.getMessage()))));
+        }
+        Optional<NodeStatus> running;
+        try {
+            running = client().filter(AdminClient::isReachable).map(AdminClient::status);
+        } catch (CommandFailedException e) {
+            // Whatever else would be found is because of what answers there.
+            return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
+        }
+        return new Report(running.isPresent(), Doctor.examine(settings, running));
+    }
+
+    /** Empty if the node has never said where it answers. */
+    private Optional<AdminClient> client() {
+        try {
+            return Optional.of(node.client());
+        } catch (CommandFailedException | ConfigException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.cli.text.Format;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Lines of a node's journal, for people. */
+final class EventText {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
+    private static final DateTimeFormatter DATE_AND_TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+
+    /** As in {@code node-4#1700000000000 closed the link: CLOSED_HERE: the dial took too long}. */
+    private static final Pattern CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
+
+    private final ZoneId zone;
+    private final LocalDate today;
+
+    /** @param today entries of other days have their date */
+    EventText(ZoneId zone, LocalDate today) {
+        this.zone = zone;
+        this.today = today;
+    }
+
+    /**
+     * As in {@code 12:00:01.123 parent node-2 -> node-4 (node-2 was lost), 312 ms without a parent, round trip 0.4 ms, 0.9 ms from the
+     * root}.
+     */
+    String line(JournalEntry entry) {
+        return time(entry.at()) + " " + summary(entry) + why(entry) + measurements(entry);
+    }
+
+    /** By the clock on the wall, with the date unless it is today. */
+    String time(String at) {
+        try {
+            ZonedDateTime time = Instant.parse(at).atZone(zone);
+            return (time.toLocalDate().equals(today) ? TIME : DATE_AND_TIME).format(time);
+        } catch (DateTimeException e) {
+            return at;
+        }
+    }
+
+    /** A kind of a later version is shown as it is called. */
+    private static String summary(JournalEntry entry) {
+        return switch (entry.kind()) {
+            case "PARENT_CHANGED" -> parent(entry.from(), entry.to());
+            case "ORPHANED" -> "lost parent " + nameOf(entry.from());
+            case "CHILD_ATTACHED" -> "child " + nameOf(entry.to()) + " attached";
+            case "CHILD_DETACHED" -> "child " + nameOf(entry.to()) + " detached";
+            case "CHILD_SUSPECTED" -> "child " + nameOf(entry.to()) + " is unresponsive";
+            case "CHILD_RECOVERED" -> "child " + nameOf(entry.to()) + " recovered";
+            case "ROOT_CHANGED" -> "root " + nameOf(entry.to());
+            case "TREE_IMPAIRED" -> "tree degraded by " + nameOf(entry.to());
+            case "MISSED" -> "gap in the event log";
+            case "RECEIVER_DEMOTED" -> "demoted slow receiver " + nameOf(entry.to());
+            case "RECEIVER_BLOCKS" -> "blocked by slow receiver " + nameOf(entry.to());
+            case "SUBSCRIBER_CUT" -> "disconnected a slow subscriber";
+            case "DEMOTED_HERE" -> "demoted as a slow receiver by " + nameOf(entry.from());
+            case "LIVE_REFUSED" -> "topic limit reached";
+            case "CONTROL_LOST" -> "evicted from the cluster";
+            case "CONTROL_RESTORED" -> "rejoined the cluster";
+            case "GROUP_REBUILT" -> "group restarted";
+            default ->
+                entry.kind()
+                        + (entry.from() == null ? "" : " from " + entry.from())
+                        + (entry.to() == null ? "" : " to " + entry.to());
+        };
+    }
+
+    private static String parent(@Nullable String from, @Nullable String to) {
+        if (from != null && Objects.equals(from, to)) {
+            return "parent " + to + " recovered";
+        }
+        if (to == null) {
+            return from == null ? "root of the tree" : "parent " + from + " -> none, this node is the root";
+        }
+        return "parent " + (from == null ? "" : from + " -> ") + to;
+    }
+
+    private static String nameOf(@Nullable String node) {
+        return node == null ? "?" : node;
+    }
+
+    private static String why(JournalEntry entry) {
+        String reason = reason(entry);
+        return reason.isEmpty() ? "" : " (" + reason + ")";
+    }
+
+    /** Cause and details, as in {@code node-2 was lost: the rescue plan of node-2 named node-4}; may be empty. */
+    static String reason(JournalEntry entry) {
+        String cause = cause(entry);
+        String detail = plain(entry.detail());
+        String between = cause.isEmpty() || detail.isEmpty() ? "" : ": ";
+        return cause + between + detail;
+    }
+
+    /** Without the codes and numbers of processes that are there for programs. */
+    private static String plain(String detail) {
+        return CODES.matcher(detail).replaceAll("");
+    }
+
+    /** A cause of a later version is shown as it is called. */
+    private static String cause(JournalEntry entry) {
+        String cause = entry.cause() == null ? "" : entry.cause();
+        String old = nameOf(entry.from());
+        return switch (cause) {
+            case "JOINED" -> "";
+            case "PARENT_LOST" -> old.equals(entry.to()) ? "" : old + " was lost";
+            case "BEACON_LOST" -> "no root heartbeat through " + old;
+            case "CYCLE" -> "cycle: " + old + " was a descendant of this node";
+            case "CLOSER" -> "closer to the root";
+            case "DISPLACED" -> "displaced from " + old + " by another node";
+            case "EXCHANGED" -> "swapped positions with another node";
+            case "PARENT_LEFT" -> old + " left the group";
+            case "BETTER_ROOT" -> "the root changed";
+            default -> cause;
+        };
+    }
+
+    /** A root has neither a round trip to its parent nor a way from the root. */
+    private static String measurements(JournalEntry entry) {
+        boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
+        String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";
+        return figure(entry.detachedMillis(), (millis, text) -> millis == 0 ? "" : ", " + text + without)
+                + (root
+                        ? ""
+                        : figure(entry.rttMillis(), (millis, text) -> ", round trip " + text)
+                                + figure(entry.delayToRootMillis(), (millis, text) -> ", " + text + " from the root"));
+    }
+
+    private static String figure(@Nullable Double millis, BiFunction<Double, String, String> shown) {
+        return millis == null ? "" : shown.apply(millis, Format.millis(millis));
+    }
+}

@@ -1,0 +1,26 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The limits of a node in words. */
+public final class LimitsText {
+    private LimitsText() {}
+
+    /** Such as {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
+    public static String of(NodeLimits limits) {
+        List<String> words = new ArrayList<>();
+        add(words, limits.upBitsPerSecond(), "up");
+        add(words, limits.downBitsPerSecond(), "down");
+        add(words, limits.sourceBitsPerSecond(), "as a source");
+        return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
+    }
+
+    private static void add(List<String> words, long bitsPerSecond, String what) {
+        if (bitsPerSecond > 0) {
+            words.add(Format.bitRate(bitsPerSecond) + " " + what);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.banyan.server.cli.inspect;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/** Why links ended or were refused, in words. JSON has the names of {@link dev.banyan.overlay.link.LinkReason}. */
+final class LinkReasonText {
+    private LinkReasonText() {}
+
+    /** Such as {@code 5 closed by the peer, 1 rejected (no free slot)}; the most frequent first. */
+    static String of(SortedMap<String, Long> ends) {
+        Map<String, Long> words = new LinkedHashMap<>();
+        ends.forEach((reason, count) -> words.merge(describe(reason), count, Long::sum));
+        return words.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
+                .map(end -> end.getValue() + " " + end.getKey())
+                .collect(Collectors.joining(", "));
+    }
+
+    /** A reason of a later version is shown as it is called. */
+    static String describe(String reason) {
+        return switch (reason) {
+            case "CLOSED_HERE" -> "closed by this node";
+            case "CLOSED_BY_PEER" -> "closed by the peer";
+            case "NO_RESERVATION" -> "rejected (reservation expired)";
+            case "UNKNOWN_TRANSFER" -> "rejected (unknown or finished transfer)";
+            case "NO_SLOT" -> "rejected (no free slot)";
+            case "STOPPING" -> "rejected (node stopping)";
+            case "CONNECTION_REFUSED" -> "failed (connection refused)";
+            case "CONNECTION_LOST" -> "lost (connection reset)";
+            case "CONNECT_FAILED" -> "failed (address unreachable)";
+            case "SILENT" -> "timed out (peer unresponsive)";
+            case "PEER_DOES_NOT_READ" -> "closed (peer not reading)";
+            case "HANDSHAKE_TIMEOUT" -> "timed out (handshake)";
+            case "TOO_MANY_CONNECTIONS", "TOO_MANY_HANDSHAKES" -> "rejected (too many connections)";
+            case "OTHER_CLUSTER" -> "rejected (different cluster)";
+            case "OTHER_GROUP" -> "rejected (different group)";
+            case "VERSION_MISMATCH" -> "rejected (incompatible version)";
+            case "WRONG_NODE" -> "rejected (wrong node at the address)";
+            case "SELF" -> "rejected (own or duplicate node name)";
+            case "NOT_BANYAN", "HTTP_REQUEST" -> "rejected (not a Banyan node)";
+            case "TLS_REQUEST" -> "rejected (unexpected TLS)";
+            case "NOT_TLS" -> "rejected (TLS required)";
+            case "TLS_FAILED" -> "failed (TLS error, such as an untrusted certificate)";
+            case "WRONG_CERTIFICATE" -> "rejected (certificate of another node)";
+            case "BAD_HANDSHAKE",
+                    "OVERSIZED_FRAME",
+                    "EMPTY_FRAME",
+                    "UNEXPECTED_TYPE",
+                    "MALFORMED_FRAME",
+                    "TRUNCATED_FRAME" -> "closed (malformed data)";
+            case "PROTOCOL_ERROR" -> "closed (protocol violation)";
+            case "ABORTED" -> "aborted by this node";
+            case "INTERNAL_ERROR" -> "closed (internal error; see the log)";
+            case "OTHER" -> "rejected (unknown reason)";
+            default -> reason;
+        };
+    }
+}

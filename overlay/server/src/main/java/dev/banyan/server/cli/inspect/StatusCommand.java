@@ -1,0 +1,40 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan status}: how a running node stands. */
+@Command(
+        name = "status",
+        description = {
+            "Show a node's membership, tree position and traffic.",
+            "Also shows its addresses, certificate expiry, bandwidth limits, topics and transfers."
+        },
+        footer = {"banyan status", "banyan status --node conf/node-2.conf --json"})
+public final class StatusCommand implements Runnable {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    StatusCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        NodeStatus status = node.client().status();
+        if (json) {
+            console.printJson(status);
+        } else {
+            StatusText.of(status, console.resultColumns()).forEach(console::print);
+        }
+    }
+}

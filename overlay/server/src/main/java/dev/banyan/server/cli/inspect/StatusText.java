@@ -1,0 +1,203 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import dev.banyan.server.cli.text.Wrapping;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How a node stands, for people: a line per thing. */
+public final class StatusText {
+    private static final String MEMBER = "MEMBER";
+    private static final int SLOW_SHOWN = 5;
+    /** Of the day in a time such as 2027-01-01T12:00:00Z. */
+    private static final int DAY_LENGTH = 10;
+
+    private static final int NAME_WIDTH = "links ended".length() + 2;
+
+    private final List<List<String>> lines = new ArrayList<>();
+    private final int width;
+
+    private StatusText(int width) {
+        this.width = width;
+    }
+
+    /** @param width most characters of a line */
+    static List<String> of(NodeStatus status, int width) {
+        StatusText text = new StatusText(width - NAME_WIDTH);
+        text.line(
+                "name",
+                status.name() + ", up " + Format.duration(Duration.ofSeconds((long) status.uptimeSeconds())) + ", pid "
+                        + status.pid());
+        text.line("cluster", status.cluster() + ", group " + status.group());
+        text.line("addresses", "control " + status.controlAddress() + ", links " + status.dataAddress());
+        text.certificate(status.certificate());
+        text.pauses(status.pauses());
+        text.membership(status.membership());
+        text.place(status.place());
+        text.traffic(status.traffic());
+        text.topics(status.topics());
+        text.slow(status.slow());
+        text.line(
+                "transfers",
+                status.transfersRunning() + " running, " + status.transfersKept() + " retained for late joiners"
+                        + failed(status.transferEnds()));
+        text.fetched(status.fetched());
+        return Columns.lines(Columns.left(2), text.lines);
+    }
+
+    private void fetched(NodeStatus.@Nullable Fetched fetched) {
+        if (fetched != null && fetched.fromStore() + fetched.fromGroup() + fetched.fromOrigin() > 0) {
+            line(
+                    "downloads",
+                    "served " + Format.bytes(fetched.fromStore()) + " from the cache, "
+                            + Format.bytes(fetched.fromGroup()) + " from the group and "
+                            + Format.bytes(fetched.fromOrigin()) + " from origins");
+        }
+    }
+
+    private static String failed(NodeStatus.@Nullable TransferEnds ends) {
+        long failed = ends == null
+                ? 0
+                : Stream.of(ends.sent(), ends.received())
+                        .mapToLong(counts -> counts.getOrDefault("FAILED", 0L))
+                        .sum();
+        return failed == 0 ? "" : ", " + failed + " failed since startup";
+    }
+
+    private void line(String name, String value) {
+        String heading = name;
+        for (String part : Wrapping.lines(value, width, 2)) {
+            lines.add(List.of(heading, part));
+            heading = "";
+        }
+    }
+
+    private void certificate(NodeStatus.@Nullable Certificate certificate) {
+        if (certificate == null) {
+            return;
+        }
+        line("certificate", validity(certificate));
+        if (certificate.problem() != null) {
+            line("", "the files changed and CANNOT BE LOADED: " + certificate.problem());
+        }
+    }
+
+    /** How long it lasts, and whether somebody should do something about it. */
+    public static String validity(NodeStatus.Certificate certificate) {
+        long days = certificate.daysLeft();
+        String day = certificate.validUntil().substring(0, DAY_LENGTH);
+        return days < 0
+                ? "EXPIRED on " + day + " (" + certificate.subject()
+                        + "): other nodes reject new connections from this one; renew it"
+                : "valid until " + day + ", " + Format.count(days, "day", "days") + " left"
+                        + (certificate.renew() ? " (" + certificate.subject() + "): renew it" : "");
+    }
+
+    private void pauses(NodeStatus.Pauses pauses) {
+        if (pauses.count() > 0) {
+            line(
+                    "pauses",
+                    "the process paused " + Format.count(pauses.count(), "time", "times") + ", "
+                            + Format.seconds(pauses.seconds()) + " in total");
+        }
+    }
+
+    private void membership(NodeStatus.Membership membership) {
+        line(
+                "membership",
+                membership.state()
+                        + (membership.detail().isEmpty() ? "" : ": " + membership.detail())
+                        + (membership.members().isEmpty()
+                                ? ""
+                                : "; " + Format.count(membership.members().size(), "member", "members")));
+        if (!membership.state().equals(MEMBER)) {
+            line("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
+        }
+        Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
+        membership
+                .members()
+                .forEach(m -> members.row(
+                        List.of(m.name(), m.address(), m.status(), m.reachable() ? "reachable" : "UNREACHABLE")));
+        members.lines(width).forEach(member -> lines.add(List.of("", member)));
+    }
+
+    private void place(NodeStatus.Place place) {
+        String children = place.children().size() + " of " + place.fanOut() + " children"
+                + (place.children().isEmpty() ? "" : ": " + String.join(", ", place.children()));
+        line("position", where(place));
+        line("", children + "; " + Format.count(place.subtreeMembers(), "descendant", "descendants"));
+        Double error = place.coordinateErrorP50();
+        if (error != null) {
+            line("", "coordinates predict round trips to within " + Format.percent(error) + " (median)");
+        }
+    }
+
+    private static String where(NodeStatus.Place place) {
+        String root = place.root();
+        String attached = place.attached() ? "" : "; NOT ATTACHED: no recent root heartbeat";
+        if (root == null) {
+            return "none: no root is known yet";
+        }
+        if (place.parent() == null) {
+            return (place.attached() ? "root" : "no parent, root " + root) + attached;
+        }
+        return "parent " + place.parent() + " (round trip " + Format.millis(place.parentRttMillis()) + "), "
+                + Format.millis(place.delayToRootMillis()) + " from the root " + root + attached;
+    }
+
+    private void topics(TopicStats topics) {
+        line(
+                "topics",
+                Format.count(topics.publishers(), "publisher", "publishers") + " and "
+                        + Format.count(topics.subscriptions(), "subscription", "subscriptions") + " here; "
+                        + Format.count(topics.streams(), "stream", "streams") + " of "
+                        + Format.count(topics.topics(), "topic", "topics") + " known, "
+                        + Format.bytes(topics.memoryBytes()) + " of " + Format.bytes(topics.memoryLimitBytes())
+                        + " memory used");
+        if (topics.demotions() + topics.refused() + topics.protocolErrors() > 0) {
+            line(
+                    "",
+                    Format.count(topics.demotions(), "slow receiver", "slow receivers") + " demoted, "
+                            + topics.refused() + " rejected by limits, "
+                            + Format.count(topics.protocolErrors(), "protocol error", "protocol errors"));
+        }
+    }
+
+    private void slow(List<NodeStatus.Slow> receivers) {
+        receivers.stream()
+                .sorted(Comparator.comparingLong(NodeStatus.Slow::count).reversed())
+                .limit(SLOW_SHOWN)
+                .forEach(r -> line(
+                        "",
+                        r.receiver() + " was too slow for " + r.topic() + " " + Format.count(r.count(), "time", "times")
+                                + " (" + r.policy().toLowerCase(Locale.ROOT) + ")"));
+        if (receivers.size() > SLOW_SHOWN) {
+            line("", "and " + (receivers.size() - SLOW_SHOWN) + " more (see --json)");
+        }
+    }
+
+    private void traffic(NodeStatus.Traffic traffic) {
+        line(
+                "traffic",
+                "sent " + Format.bytes(traffic.bulkBytesSent()) + " of file data and "
+                        + Format.bytes(traffic.treeBytesSent()) + " on tree links, received "
+                        + Format.bytes(traffic.bytesReceived()) + "; "
+                        + LimitsText.of(new NodeLimits(
+                                traffic.upLimitBitsPerSecond(),
+                                traffic.downLimitBitsPerSecond(),
+                                traffic.sourceLimitBitsPerSecond())));
+        if (!traffic.linkEnds().isEmpty()) {
+            line("links ended", LinkReasonText.of(traffic.linkEnds()));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan why}: the reason for a member's place in the tree. */
+@Command(
+        name = "why",
+        description = {
+            "Explain how a member chose its parent.",
+            "Shows what caused the member's last change of parent, why it chose the new parent and which"
+                    + " candidates it rejected, with the values that it knew at the time.",
+            "A candidate's cost is the delay from the root through that candidate, plus a fraction of"
+                    + " the delay of the link to it."
+        },
+        footer = {"banyan why web-7"})
+public final class WhyCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(paramLabel = "NODE", description = "The member name.")
+    private String member = "";
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    WhyCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        WhyReport report = node.client().why(member);
+        if (json) {
+            console.printJson(report);
+        } else {
+            ZoneId zone = ZoneId.systemDefault();
+            WhyText.of(report, new EventText(zone, LocalDate.now(zone)), console.resultColumns())
+                    .forEach(console::print);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import dev.banyan.server.cli.text.Wrapping;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Why a member has its place in the tree, for people. */
+final class WhyText {
+    private WhyText() {}
+
+    /** @param width most characters of a line */
+    static List<String> of(WhyReport report, EventText journal, int width) {
+        JournalEntry change = report.change();
+        if (change == null) {
+            return List.of(report.member() + " is not attached to the tree yet");
+        }
+        List<String> lines = new ArrayList<>(Wrapping.lines(
+                report.member() + " " + place(change) + " since " + journal.time(change.at()), width, 2));
+        String reason = EventText.reason(change);
+        if (!reason.isEmpty()) {
+            lines.addAll(Wrapping.lines("reason: " + reason, width, 2));
+        }
+        if (change.reason() != null && change.to() != null) {
+            lines.addAll(options(change.to(), change, change.reason()).lines(width));
+        }
+        return lines;
+    }
+
+    private static String place(JournalEntry change) {
+        if (change.kind().equals("ORPHANED")) {
+            return "has been looking for a parent";
+        }
+        return change.to() == null ? "has been the root" : "has been a child of " + change.to();
+    }
+
+    private static Table options(String parent, JournalEntry change, JournalEntry.Reason reason) {
+        Table table = new Table()
+                .name("")
+                .figure("round trip", 0)
+                .figure("from the root", 1)
+                .figure("cost", 1)
+                .text("", 0);
+        table.row(List.of(
+                parent,
+                millis(change.rttMillis()),
+                millis(change.delayToRootMillis()),
+                millis(reason.costMillis()),
+                "chosen"));
+        reason.turnedDown()
+                .forEach(o -> table.row(List.of(
+                        o.member(),
+                        millis(o.rttMillis()),
+                        millis(o.delayToRootMillis()),
+                        millis(o.costMillis()),
+                        o.detail())));
+        return table;
+    }
+
+    /** A round trip of 0 is not known. */
+    private static String millis(@Nullable Double millis) {
+        return millis == null || millis == 0 ? "-" : Format.millis(millis);
+    }
+}

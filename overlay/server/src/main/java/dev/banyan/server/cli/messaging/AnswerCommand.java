@@ -1,0 +1,176 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.admin.json.QuestionLine;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.DurationConverter;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.client.LineStream;
+import dev.banyan.server.cli.client.QueryClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.tree.config.Durations;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan answer}: a program answers questions that a running node is asked. */
+@Command(
+        name = "answer",
+        description = {
+            "Respond to queries by running a program.",
+            "Runs COMMAND once for each query on TOPIC, until interrupted. The program runs without a"
+                    + " shell. It reads the query on stdin, and its stdout is the response. If it fails, 'banyan"
+                    + " ask' shows the cause.",
+            "A response is limited to banyan.state.value-limit (16 KiB by default)."
+        },
+        footer = {"banyan answer uptime -- uptime", "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"})
+public final class AnswerCommand implements Runnable {
+    private static final int ANSWER_BYTES_MAX = 32 * 1024;
+
+    private final Console console;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
+    private String topic = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments, after '--'.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--within",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = DurationConverter.class,
+            description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
+    private Duration within = Duration.ZERO;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    AnswerCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        requireProgram();
+        QueryClient client = node.client().queries();
+        LineStream queries = client.listen(topic);
+        console.note("banyan: responding to queries on " + topic);
+        queries.forEach(line -> {
+            respond(client, Json.read(line, QuestionLine.class));
+            return true;
+        });
+        console.note("banyan: the node has stopped");
+    }
+
+    /** @throws CommandFailedException if there is no such program */
+    private void requireProgram() {
+        String name = command.get(0);
+        boolean isExecutable = name.indexOf('/') >= 0
+                ? Files.isExecutable(Path.of(name))
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                        .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+        if (!isExecutable) {
+            throw new CommandFailedException("cannot run " + name + ": not found or not executable");
+        }
+    }
+
+    private void respond(QueryClient client, QuestionLine question) {
+        try {
+            client.respond(question.id(), output(question.question()));
+        } catch (CommandFailedException failure) {
+            console.note("banyan: cannot respond: " + failure.getMessage());
+            try {
+                client.fail(question.id(), String.valueOf(failure.getMessage()));
+            } catch (CommandFailedException e) {
+                console.note("banyan: cannot report the failure to the querying member: " + e.getMessage());
+            }
+        }
+    }
+
+    /** @throws CommandFailedException if the program gives no usable answer */
+    private String output(String question) {
+        long endNanos = System.nanoTime() + within.toNanos();
+        String name = command.get(0);
+        Process program;
+        try {
+            program = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot run " + name + ": " + e.getMessage(), e);
+        }
+        try {
+            CompletableFuture<byte[]> output = new CompletableFuture<>();
+            background(() -> read(program, output));
+            background(() -> write(program, question));
+            byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (answer.length > ANSWER_BYTES_MAX) {
+                throw new CommandFailedException("the response is too long: " + name + " printed more than "
+                        + ANSWER_BYTES_MAX + " bytes; shorten it to banyan.state.value-limit (16 KiB by default)");
+            }
+            if (!program.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw new TimeoutException();
+            }
+            if (program.exitValue() != 0) {
+                throw new CommandFailedException(name + " exited with code " + program.exitValue());
+            }
+            String text = new String(answer, StandardCharsets.UTF_8);
+            return text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
+        } catch (TimeoutException e) {
+            throw new CommandFailedException(
+                    name + " took longer than " + Durations.text(within) + " (answer --within)", e);
+        } catch (ExecutionException e) {
+            throw new CommandFailedException("cannot read the output of " + name + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("the responder was interrupted", e);
+        } finally {
+            // What it has started may keep its output open.
+            program.descendants().forEach(ProcessHandle::destroyForcibly);
+            program.destroyForcibly();
+        }
+    }
+
+    private static void background(Runnable task) {
+        Thread thread = new Thread(task, "answer");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void read(Process program, CompletableFuture<byte[]> output) {
+        try (InputStream stdout = program.getInputStream()) {
+            output.complete(stdout.readNBytes(ANSWER_BYTES_MAX + 1));
+        } catch (IOException e) {
+            output.completeExceptionally(e);
+        }
+    }
+
+    /** A program need not read the question. */
+    private static void write(Process program, String question) {
+        try (OutputStream stdin = program.getOutputStream()) {
+            stdin.write(question.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            // It has ended, or has closed its stdin.
+        }
+    }
+}

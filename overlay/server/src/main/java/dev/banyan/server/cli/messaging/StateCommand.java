@@ -1,0 +1,211 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.admin.json.ValueLine;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
+import dev.banyan.server.cli.text.Table;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan state}: the values that members of a running node's group share. */
+@Command(
+        name = "state",
+        description = {
+            "Read and write replicated state.",
+            "Each table holds one value per member. A member writes only its own value, and reads those"
+                    + " of all members. A value remains while its node is in the group, and for banyan.state.grace"
+                    + " after it leaves."
+        },
+        footer = {"banyan state put load 0.42", "banyan state get load"})
+public final class StateCommand {
+    /** Bounds what is read from a file; the node enforces banyan.state.value-limit. */
+    private static final int VALUE_BYTES_MAX = 1 << 20;
+
+    private final Console console;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    StateCommand(Console console) {
+        this.console = console;
+    }
+
+    /** Prints the tables. */
+    @Command(
+            name = "list",
+            description = {"List the tables.", "Prints the name of each table in which a member has a value."},
+            footer = {"banyan state list"})
+    void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
+        List<String> tables = node.client().state().tables();
+        if (json) {
+            console.printJson(tables);
+        } else if (tables.isEmpty()) {
+            console.note("banyan: there are no tables; create one with 'banyan state put TABLE VALUE'");
+        } else {
+            tables.forEach(console::print);
+        }
+    }
+
+    /** Prints the values in a table. */
+    @Command(
+            name = "get",
+            description = {
+                "Print the values in a table.",
+                "With MEMBER, prints only that member's value, and fails if it has none."
+            },
+            footer = {"banyan state get load", "banyan state get load web-1"})
+    void get(
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
+            @Parameters(paramLabel = "MEMBER", arity = "0..1", description = "The member name.") @Nullable
+                    String member,
+            @Option(names = "--json", description = "Print a JSON array, or a JSON object with MEMBER.") boolean json) {
+        List<ValueLine> values = node.client().state().values(table);
+        if (member != null) {
+            ValueLine value = values.stream()
+                    .filter(line -> member.equals(line.member()))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandFailedException(
+                            member + " has no value in table " + table + "; 'banyan state get" + node.typed() + " "
+                                    + ShellWord.of(table) + "' lists the members that have one"));
+            if (json) {
+                console.printJson(value);
+            } else {
+                console.print(value.shown());
+            }
+        } else if (json) {
+            console.printJson(values);
+        } else if (values.isEmpty()) {
+            console.note("banyan: no member has a value in table " + table);
+        } else {
+            Instant now = Instant.now();
+            Table lines = new Table()
+                    .name("member")
+                    .name("value")
+                    .figure("written", 0)
+                    .text("", 0);
+            values.forEach(value -> lines.row(List.of(
+                    String.valueOf(value.member()),
+                    value.shown(),
+                    age(value, now) + " ago",
+                    Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
+            lines.lines(console.resultColumns()).forEach(console::print);
+        }
+    }
+
+    private static String age(ValueLine value, Instant now) {
+        Duration age = Duration.between(Instant.parse(String.valueOf(value.written())), now);
+        return Format.duration(age);
+    }
+
+    /** Writes the node's value. */
+    @Command(
+            name = "put",
+            description = {
+                "Set this node's value in a table.",
+                "Replaces the previous value. The size of a value is limited to banyan.state.value-limit (16"
+                        + " KiB by default)."
+            },
+            footer = {"banyan state put load 0.42", "uptime | banyan state put uptime --file -"})
+    void put(
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
+            @Parameters(paramLabel = "VALUE", arity = "0..1", description = "Any text, such as JSON.") @Nullable
+                    String value,
+            @Option(
+                            names = "--file",
+                            paramLabel = "FILE",
+                            description = "Read the value from this UTF-8 file; '-' is stdin.")
+                    @Nullable
+                    Path file) {
+        if (file != null && value == null) {
+            node.client().state().put(table, read(file));
+        } else if (file == null && value != null) {
+            node.client().state().put(table, value);
+            if (value.equals("-")) {
+                console.note("banyan: stored the text '-'; to read the value from stdin, use --file - instead");
+            }
+        } else {
+            throw new CommandFailedException("give either VALUE or --file", ExitCode.USAGE);
+        }
+    }
+
+    private static String read(Path file) {
+        try (InputStream in = file.toString().equals("-") ? new Stdin(System.in) : Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(VALUE_BYTES_MAX + 1);
+            if (bytes.length > VALUE_BYTES_MAX) {
+                throw new CommandFailedException("the value in " + file + " has more than " + VALUE_BYTES_MAX
+                        + " bytes, which exceeds banyan.state.value-limit; use 'banyan send' for files");
+            }
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new CommandFailedException("the value in " + file + " is not UTF-8 text; convert or encode it", e);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot read " + file + " (--file): " + e, e);
+        }
+    }
+
+    /** Removes the node's value. */
+    @Command(
+            name = "remove",
+            description = {"Remove this node's value from a table.", "The values of other members are not affected."},
+            footer = {"banyan state remove load"})
+    void remove(@Parameters(paramLabel = "TABLE", description = "The table name.") String table) {
+        node.client().state().remove(table);
+    }
+
+    /** Prints each change. */
+    @Command(
+            name = "watch",
+            description = {
+                "Print a table's values, then follow its changes.",
+                "Prints one line per value or change, until interrupted."
+            },
+            footer = {"banyan state watch load --json"})
+    void watch(
+            @Parameters(paramLabel = "TABLE", description = "The table name.") String table,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json) {
+        boolean ended = node.client().state().watch(table).forEach(line -> {
+            show(line, json);
+            return !console.outFailed();
+        });
+        if (ended) {
+            console.note("banyan: the node has left its group");
+        }
+    }
+
+    private void show(String json, boolean raw) throws IOException {
+        ValueLine line = Json.read(json, ValueLine.class);
+        if (line.error() != null) {
+            throw new CommandFailedException("the change stream ended: " + line.error());
+        }
+        if (raw) {
+            console.print(json);
+        } else if (line.wasWritten()) {
+            console.print(line.member() + ": " + line.shown()
+                    + (Boolean.TRUE.equals(line.alive()) ? "" : " (left the group)"));
+        } else {
+            console.print(line.member() + " no longer has a value");
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.banyan.server.cli.node;
+
+import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.server.ca.CaDirectory;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.text.ShellWord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan ca}: the certificates of a cluster. */
+@Command(
+        name = "ca",
+        description = {
+            "Create a CA and issue node certificates.",
+            "Nodes authenticate each other with mutual TLS. Run 'init' once for the cluster, then"
+                    + " 'issue' for each node. These commands do not need a running node."
+        },
+        footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
+public final class CaCommand {
+    private static final String DIRECTORY = "ca";
+
+    private final Console console;
+
+    CaCommand(Console console) {
+        this.console = console;
+    }
+
+    /** Makes the authority. */
+    @Command(
+            name = "init",
+            description = {
+                "Create the certificate authority of a cluster.",
+                "Writes the signing key ca.key and the CA certificate ca.pem. Anyone who has ca.key can join"
+                        + " the cluster, so store the directory on a machine that is not a node."
+            },
+            footer = {"banyan ca init --cluster shop --directory /secure/ca"})
+    void init(
+            @Option(
+                            names = "--cluster",
+                            paramLabel = "NAME",
+                            defaultValue = "banyan",
+                            description = "The cluster name (default: ${DEFAULT-VALUE}).")
+                    String cluster,
+            @Option(
+                            names = "--directory",
+                            paramLabel = "DIR",
+                            defaultValue = DIRECTORY,
+                            description = "The directory for the CA files (default: ${DEFAULT-VALUE}).")
+                    Path directory,
+            @Option(
+                            names = "--days",
+                            paramLabel = "N",
+                            defaultValue = "3650",
+                            description = "Validity of the CA in days (default: ${DEFAULT-VALUE}).")
+                    int days) {
+        requireName("--cluster", cluster, NodeConfig.isName(cluster), "");
+        Instant end;
+        try {
+            end = new CaDirectory(directory).create(cluster, lifetime(days), Instant.now());
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+        console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(end));
+        console.note("next, for each node: banyan ca issue NODE"
+                + (directory.equals(Path.of(DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
+    }
+
+    /** Makes a key and a certificate for a node. */
+    @Command(
+            name = "issue",
+            description = {
+                "Issue a key and a certificate for a node.",
+                "Prints the settings that refer to the new files. To renew a certificate, pass --replace and"
+                        + " copy the files over the old ones on the node, which reloads them automatically."
+            },
+            footer = {"banyan ca issue web-1", "# Renew the certificate", "banyan ca issue web-1 --replace --days 90"})
+    void issue(
+            @Parameters(paramLabel = "NODE", description = "The node name (banyan.name).") String node,
+            @Option(
+                            names = "--directory",
+                            paramLabel = "DIR",
+                            defaultValue = DIRECTORY,
+                            description = "The directory of the CA (default: ${DEFAULT-VALUE}).")
+                    Path directory,
+            @Option(
+                            names = "--into",
+                            paramLabel = "DIR",
+                            description = "The output directory (default: NODE in the CA's directory).")
+                    @Nullable
+                    Path into,
+            @Option(
+                            names = "--days",
+                            paramLabel = "N",
+                            defaultValue = "365",
+                            description = "Validity in days, limited to that of the CA (default: ${DEFAULT-VALUE}).")
+                    int days,
+            @Option(
+                            names = "--trust",
+                            paramLabel = "FILE",
+                            description =
+                                    "An additional CA certificate to trust while the cluster migrates to a new CA."
+                                            + " Repeatable.")
+                    @Nullable
+                    List<Path> others,
+            @Option(names = "--replace", description = "Overwrite existing files.") boolean replace) {
+        requireName(
+                "NODE", node, NodeConfig.isNodeName(node), ", or a fully qualified host name of up to 128 characters");
+        Path target = into == null ? directory.resolve(node) : into;
+        CaDirectory.Issued issued;
+        try {
+            issued = new CaDirectory(directory)
+                    .issue(
+                            new CaDirectory.Request(
+                                    node, lifetime(days), target, others == null ? List.of() : others, replace),
+                            Instant.now());
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+        settings(issued.files()).forEach(console::print);
+        console.note(
+                "created " + target + ", valid until " + day(issued.validUntil())
+                        + ". Copy it to the machine of " + node
+                        + ", make it readable only by the node's user, and add these settings to its configuration, adjusting the paths");
+    }
+
+    private static List<String> settings(SecuritySettings.Files files) {
+        List<String> lines = new ArrayList<>(List.of("banyan.security {"));
+        lines.add("  certificate = " + quoted(files.certificate()));
+        lines.add("  key = " + quoted(files.key()));
+        lines.add("  trusted = " + quoted(files.trusted()));
+        lines.add("}");
+        return lines;
+    }
+
+    private static String quoted(Path file) {
+        return ConfigUtil.quoteString(file.toAbsolutePath().normalize().toString());
+    }
+
+    private static void requireName(String what, String name, boolean valid, String alternative) {
+        if (!valid) {
+            throw new CommandFailedException(
+                    what + " must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit" + alternative
+                            + ", was '" + name + "'",
+                    ExitCode.USAGE);
+        }
+    }
+
+    private static Duration lifetime(int days) {
+        if (days < 1 || days > 36_500) {
+            throw new CommandFailedException("--days must be 1 to 36500, was " + days, ExitCode.USAGE);
+        }
+        return Duration.ofDays(days);
+    }
+
+    private static LocalDate day(Instant instant) {
+        return LocalDate.ofInstant(instant, ZoneOffset.UTC);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.banyan.server.cli.node;
+
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.inspect.LimitsText;
+import dev.banyan.server.cli.options.LimitConverter;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Wrapping;
+import dev.banyan.tree.config.BitRate;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan limits}: what a running node may send and take of files. */
+@Command(
+        name = "limits",
+        description = {
+            "Show or set the node's bandwidth limits.",
+            "The limits apply to all file transfers of the node together. A change takes effect"
+                    + " immediately, also for running transfers, and lasts until the node restarts.",
+            "RATE is in bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes a limit. To"
+                    + " limit one transfer on all nodes, use 'banyan transfers limit'."
+        },
+        footer = {"banyan limits", "banyan limits --up 400mbit --down none"})
+public final class LimitsCommand implements Runnable {
+    private final Console console;
+
+    @Option(
+            names = "--up",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description = "The upload limit (banyan.link.up-limit).")
+    private @Nullable BitRate up;
+
+    @Option(
+            names = "--down",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description = "The download limit (banyan.link.down-limit).")
+    private @Nullable BitRate down;
+
+    @Option(
+            names = "--source",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description = "The upload limit for transfers whose source is this node; --up also applies"
+                    + " (banyan.bulk.source-limit).")
+    private @Nullable BitRate source;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    LimitsCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        Map<String, String> changes = new LinkedHashMap<>();
+        put(changes, "up", up);
+        put(changes, "down", down);
+        put(changes, "source", source);
+        AdminClient client = node.client();
+        NodeLimits limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
+        if (json) {
+            console.printJson(limits);
+        } else {
+            Wrapping.lines(LimitsText.of(limits), console.resultColumns(), 2).forEach(console::print);
+        }
+    }
+
+    private static void put(Map<String, String> changes, String which, @Nullable BitRate rate) {
+        if (rate != null) {
+            changes.put(which, rate.toString());
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.banyan.server.cli.node;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.LeaveOnSignal;
+import dev.banyan.server.cli.LogLevel;
+import dev.banyan.server.cli.OwnLogging;
+import dev.banyan.server.cli.Signals;
+import dev.banyan.server.daemon.NodeProcess;
+import dev.banyan.tree.config.UnavailableSettingException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code banyan node}: runs a node until it is told to end. */
+@Command(
+        name = "node",
+        description = {
+            "Run a node in the foreground.",
+            "The node joins its cluster and group, receives transfers and messages, and relays them to"
+                    + " other members.",
+            "On SIGTERM, SIGINT (Ctrl-C), SIGHUP or 'banyan leave', the node leaves gracefully, so that"
+                    + " its children are not interrupted. A second signal stops it immediately."
+        },
+        footer = {
+            "banyan node --config conf/node-1.conf",
+            "# Validate a configuration without starting the node",
+            "banyan node --config /etc/banyan/node.conf --check"
+        })
+public final class NodeCommand implements Runnable, OwnLogging {
+    /** How long a node that is told to end while it starts may take to start, so that it can leave in good order. */
+    private static final Duration START_TIME = Duration.ofSeconds(10);
+
+    private final Console console;
+    private final NodeRunner runner;
+    private final Signals signals;
+    private final Executor late;
+    private final CompletableFuture<String> signal = new CompletableFuture<>();
+    private volatile boolean starting;
+    private boolean levelIsConfigured;
+
+    @Option(
+            names = "--config",
+            required = true,
+            paramLabel = "FILE",
+            description =
+                    "The configuration file. Relative paths in it are resolved against the working" + " directory.")
+    private Path config = Path.of("");
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Override a setting, such as banyan.tree.fan-out=3. Repeatable.")
+    private List<String> overrides = new ArrayList<>();
+
+    @Option(names = "--check", description = "Validate the configuration and exit.")
+    private boolean check;
+
+    NodeCommand(Console console) {
+        this(
+                console,
+                new StandaloneRunner(),
+                new JvmSignals(),
+                CompletableFuture.delayedExecutor(START_TIME.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    /** @param late runs what it gets when a node that was about to start has had the time for it */
+    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor late) {
+        this.console = console;
+        this.runner = runner;
+        this.signals = signals;
+        this.late = late;
+    }
+
+    /** What happens at the node is told, until its configuration has been read. */
+    @Override
+    public void applyLogging() {
+        levelIsConfigured = true;
+        LogLevel.info.applyToNode();
+    }
+
+    private final class OwnProcess implements NodeProcess {
+        @Override
+        public OverlaySettings settings() {
+            return runner.load(config, overrides);
+        }
+
+        @Override
+        public void logLevel(String level) {
+            LogLevel.named(level).ifPresent(LogLevel::applyToNode);
+        }
+    }
+
+    @Override
+    public void run() {
+        OverlaySettings settings = runner.load(config, overrides);
+        if (check) {
+            runner.check(settings);
+            console.print(config + ": ok");
+            return;
+        }
+        NodeProcess process = new OwnProcess();
+        if (levelIsConfigured) {
+            process.logLevel(settings.config().getString("banyan.log-level"));
+        }
+        // Before the start: while it lasts, others may already count on this node.
+        starting = true;
+        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::leave));
+        NodeRunner.Running node = started(settings, process);
+        starting = false;
+        console.print(node.summary());
+        awaitEnd(node);
+    }
+
+    private void leave(String signalName) {
+        signal.complete(signalName);
+        late.execute(() -> {
+            if (starting) {
+                signals.halt(ExitCode.ofSignal(signalName));
+            }
+        });
+    }
+
+    private NodeRunner.Running started(OverlaySettings settings, NodeProcess process) {
+        try {
+            return runner.start(settings, process);
+        } catch (OverlayException | UnavailableSettingException e) {
+            // Not exit code 2, after which systemd would not start the node again.
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void awaitEnd(NodeRunner.Running node) {
+        CompletableFuture<Done> ended = node.ended().toCompletableFuture();
+        var unused = signal.thenRun(() -> close(node, ended)); // close() reports failures through ended
+        try {
+            ended.get();
+        } catch (ExecutionException e) {
+            Throwable why = e.getCause();
+            throw new CommandFailedException(
+                    "the node has stopped: " + (why instanceof OverlayException ? why.getMessage() : why), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            node.close();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    /** Because of a signal, where nobody else would hear of a fault. */
+    private static void close(NodeRunner.Running node, CompletableFuture<Done> ended) {
+        try {
+            node.close();
+        } catch (RuntimeException e) {
+            ended.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.server.cli.node;
+
+import dev.banyan.server.admin.json.ReloadReport;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.inspect.StatusText;
+import dev.banyan.server.cli.options.NodeOptions;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan reload}: a running node reads its configuration again. */
+@Command(
+        name = "reload",
+        description = {
+            "Reload the node's configuration and certificates.",
+            "Limits, labels, certificates and the log level change without a restart. The command lists"
+                    + " the changes that were applied and those that require a restart. If the configuration is"
+                    + " invalid, nothing changes."
+        },
+        footer = {"banyan reload"})
+public final class ReloadCommand implements Runnable {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    ReloadCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        ReloadReport report = node.client().reload();
+        if (json) {
+            console.printJson(report);
+            return;
+        }
+        report.changed()
+                .forEach(change -> console.print(
+                        "applied: " + change.setting() + " = " + shown(change.to()) + was(change.from(), "was ")));
+        report.needRestart()
+                .forEach(change -> console.print("restart required: " + change.setting() + " = " + shown(change.to())
+                        + was(change.from(), "currently ")));
+        if (report.changed().isEmpty() && report.needRestart().isEmpty()) {
+            console.print("no settings changed");
+        }
+        if (report.certificate() != null) {
+            console.print("certificates reloaded: " + StatusText.validity(report.certificate()));
+        }
+    }
+
+    private static String shown(@Nullable String value) {
+        return value == null ? "unset" : value.isEmpty() ? "\"\"" : value;
+    }
+
+    private static String was(@Nullable String value, String how) {
+        return value == null ? "" : " (" + how + shown(value) + ")";
+    }
+}

@@ -1,0 +1,62 @@
+package dev.banyan.server.cli.node;
+
+import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.server.cli.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Option;
+
+/** {@code banyan version}: what runs here, for reports of faults. */
+@Command(
+        name = "version",
+        description = {"Print the Banyan, Java and operating system versions.", "Include this output in bug reports."},
+        footer = {"banyan version"})
+public final class VersionCommand implements Runnable, IVersionProvider {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    /**
+     * @param banyan version of Banyan
+     * @param java version of the JVM
+     * @param javaVendor who built the JVM
+     * @param os name, version and architecture of the operating system
+     */
+    record Versions(String banyan, String java, String javaVendor, String os) {
+        static Versions current() {
+            return new Versions(
+                    BuildVersion.get(),
+                    property("java.version"),
+                    property("java.vendor"),
+                    property("os.name") + " " + property("os.version") + " " + property("os.arch"));
+        }
+
+        String line() {
+            return "banyan " + banyan + " (Java " + java + ", " + javaVendor + "; " + os + ")";
+        }
+
+        private static String property(String name) {
+            return System.getProperty(name, "unknown");
+        }
+    }
+
+    VersionCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        Versions versions = Versions.current();
+        if (json) {
+            console.printJson(versions);
+        } else {
+            console.print(versions.line());
+        }
+    }
+
+    @Override
+    public String[] getVersion() {
+        return new String[] {Versions.current().line()};
+    }
+}

@@ -1,0 +1,157 @@
+package dev.banyan.server.cli.options;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.recipients.Recipients;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options {@code --to} and {@code --where}, which choose the members that a command addresses. */
+public final class TargetOptions {
+    @Option(
+            names = "--to",
+            paramLabel = "NAME",
+            description = "Select members that have any of these comma-separated names or labels, such as"
+                    + " web-1,role=db.")
+    private List<String> to = List.of();
+
+    @Option(
+            names = "--where",
+            paramLabel = "SELECTOR",
+            description = "Select members whose labels meet all of these conditions, such as"
+                    + " stage=test,role!=db. With --to, a member must match both options.")
+    private List<String> where = List.of();
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    /** Whether either option was given. */
+    public boolean isGiven() {
+        return !to.isEmpty() || !where.isEmpty();
+    }
+
+    /** The entries of {@code --to}; empty without it. */
+    public List<String> to() {
+        List<String> entries = new ArrayList<>();
+        for (String value : to) {
+            // An unset shell variable, as in --to "$A,$B", must not come to mean all members.
+            if (value.replace(',', ' ').isBlank()) {
+                throw new ParameterException(
+                        spec.commandLine(), "--to '" + value + "' names no member; omit it to address all members");
+            }
+            entries.addAll(List.of(value.split(",")));
+        }
+        return entries;
+    }
+
+    /** The conditions of all {@code --where} options. */
+    public Optional<Selector> where() {
+        try {
+            return where.isEmpty() ? Optional.empty() : Optional.of(Selector.parse(String.join(",", where)));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--where: " + e.getMessage());
+        }
+    }
+
+    /** The receivers for a request that includes the node itself; empty for all. See {@link #others}. */
+    public List<String> members(Console console, AdminClient client) {
+        return choose(to(), console, client, true);
+    }
+
+    /**
+     * The receivers for a transfer, which never goes to the node that sends it; empty for all. With {@code --where}, or with labels of different
+     * names in {@code --to}, this prints the chosen members and returns exactly their names.
+     *
+     * @throws CommandFailedException if that selects nobody
+     */
+    public List<String> others(Console console, AdminClient client) {
+        return others(to(), console, client);
+    }
+
+    /** As {@link #others(Console, AdminClient)}, for a command that interprets some values of {@code --to} itself. */
+    public List<String> others(List<String> listed, Console console, AdminClient client) {
+        return choose(listed, console, client, false);
+    }
+
+    private List<String> choose(List<String> listed, Console console, AdminClient client, boolean withSelf) {
+        Optional<Selector> selector = where();
+        List<String> labels =
+                listed.stream().filter(entry -> entry.contains("=")).toList();
+        boolean looksLikeBoth =
+                labels.stream().map(label -> label.split("=", 2)[0]).distinct().count() > 1;
+        if (selector.isEmpty() && !looksLikeBoth) {
+            return listed;
+        }
+        List<MemberLine> members = client.members();
+        SortedMap<String, Map<String, String>> known = new TreeMap<>();
+        members.stream()
+                .filter(member -> Objects.requireNonNullElse(
+                        member.labelsKnown(), !member.labels().isEmpty()))
+                .forEach(member -> known.put(member.name(), member.labels()));
+        if (looksLikeBoth) {
+            console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
+                    + ShellWord.of(String.join(",", labels)));
+        }
+        selector.ifPresent(conditions -> warn(conditions, listed, members, known, console));
+        List<String> chosen;
+        try {
+            chosen = new ArrayList<>(
+                    Recipients.resolve(selector.map(it -> it.restrict(listed)).orElse(listed), known));
+        } catch (OverlayException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+        if (!withSelf) {
+            String self = client.status().name();
+            chosen.remove(self);
+            if (chosen.isEmpty()) {
+                throw new CommandFailedException("only " + self + " matches, and a node does not send to itself");
+            }
+        }
+        console.note(
+                "banyan: selected " + Format.count(chosen.size(), "member", "members") + ": " + Format.names(chosen));
+        return chosen;
+    }
+
+    private static void warn(
+            Selector selector,
+            List<String> listed,
+            List<MemberLine> members,
+            Map<String, Map<String, String>> known,
+            Console console) {
+        List<String> all = members.stream().map(MemberLine::name).toList();
+        for (String name : listed) {
+            if (!name.contains("=") && !all.contains(name)) {
+                throw new CommandFailedException("no member is named " + name + "; 'banyan members' lists them");
+            }
+        }
+        for (String name : selector.labelNames()) {
+            if (known.values().stream().noneMatch(labels -> labels.containsKey(name))) {
+                console.note("banyan: no member has a label named '" + name + "'; check the spelling in --where");
+            }
+        }
+        List<String> unknown = all.stream()
+                .filter(name -> !known.containsKey(name) && (listed.isEmpty() || listed.contains(name)))
+                .toList();
+        if (!unknown.isEmpty() && selector.matches(Map.of())) {
+            console.note(
+                    "banyan: skipped " + Format.names(unknown)
+                            + ": labels unknown (the member is down, has just joined, or runs an older version without labels)");
+        }
+    }
+}

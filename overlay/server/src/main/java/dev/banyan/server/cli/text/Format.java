@@ -1,0 +1,96 @@
+package dev.banyan.server.cli.text;
+
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** How figures look to people; decimal units and points in every country. */
+public final class Format {
+    /** Most names that one note lists. */
+    public static final int NAMES_MAX = 50;
+
+    private Format() {}
+
+    /** As in {@code 128.7 MB}. */
+    public static String bytes(long bytes) {
+        return scaled(bytes, "bytes", "kB", "MB", "GB", "TB");
+    }
+
+    /** As in {@code 400.0 Mbit/s}. */
+    public static String bitRate(long bitsPerSecond) {
+        return scaled(bitsPerSecond, "bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s");
+    }
+
+    private static String scaled(long amount, String one, String... thousands) {
+        if (amount < 1_000) {
+            return amount + " " + one;
+        }
+        double value = amount / 1e3;
+        int unit = 0;
+        while (value >= 1_000 && unit < thousands.length - 1) {
+            value /= 1_000;
+            unit++;
+        }
+        return decimal(value, 1) + " " + thousands[unit];
+    }
+
+    /** As in {@code 41 ms} or {@code 0.4 ms}. */
+    public static String millis(Duration duration) {
+        return millis(duration.toNanos() / (double) TimeUnit.MILLISECONDS.toNanos(1));
+    }
+
+    /** As in {@code 41 ms} or {@code 0.4 ms}. */
+    public static String millis(double millis) {
+        return decimal(millis, millis < 10 ? 1 : 0) + " ms";
+    }
+
+    /** As in {@code 11.3 s}. */
+    public static String seconds(double seconds) {
+        return decimal(seconds, 1) + " s";
+    }
+
+    /** Formats an age or uptime like {@link Durations#rounded}, with days, as in {@code 3 d 4 h}. Clock skew shows as zero. */
+    public static String duration(Duration duration) {
+        if (duration.isNegative() || duration.isZero()) {
+            return Durations.text(Duration.ZERO);
+        }
+        return duration.toDays() == 0
+                ? Durations.rounded(duration)
+                : duration.toDays() + " d " + duration.toHoursPart() + " h";
+    }
+
+    /** Formats an estimated time, rounded up to whole seconds. */
+    public static String estimate(double seconds) {
+        return duration(Duration.ofSeconds((long) Math.ceil(seconds)));
+    }
+
+    /** As in {@code 35 %}; {@code 1} is all. */
+    public static String percent(double fraction) {
+        return decimal(fraction * 100, 0) + " %";
+    }
+
+    /** How much of a whole is there, as in {@code 35 %}: only the whole is {@code 100 %}, and so is all of nothing. */
+    public static String share(long part, long whole) {
+        return (part >= whole ? 100 : part * 100 / whole) + " %";
+    }
+
+    /** Lists the first {@value #NAMES_MAX} names and counts the others, as in {@code a, b and 3 more}. */
+    public static String names(List<String> names) {
+        int more = names.size() - NAMES_MAX;
+        return more <= 0
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, NAMES_MAX)) + " and " + more + " more";
+    }
+
+    /** As in {@code 1 child}, {@code 3 children}. */
+    public static String count(long count, String one, String many) {
+        return count + " " + (count == 1 ? one : many);
+    }
+
+    /** As in {@code 2.66}. */
+    public static String decimal(double value, int digits) {
+        return String.format(Locale.ROOT, "%." + digits + "f", value);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.banyan.server.cli.text;
+
+import dev.banyan.server.cli.text.Columns.Align;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A table that fits a terminal: where it is narrow, the least important columns go first, then names are shortened in their middle. Figures
+ * stand whole or not at all.
+ */
+public final class Table {
+    private static final int GAP = 2;
+
+    private final List<Column> columns = new ArrayList<>();
+    private final List<List<String>> rows = new ArrayList<>();
+
+    /**
+     * A column.
+     *
+     * @param heading empty for none
+     * @param rank 0: always there; of the others the highest go first
+     * @param name whether its texts are names, which may be shortened
+     */
+    private record Column(String heading, Align align, int rank, boolean name) {}
+
+    /** Adds a column of texts that always stand whole. */
+    public Table text(String heading, int rank) {
+        columns.add(new Column(heading, Align.LEFT, rank, false));
+        return this;
+    }
+
+    /** Adds a column of names, which may be shortened. */
+    public Table name(String heading) {
+        columns.add(new Column(heading, Align.LEFT, 0, true));
+        return this;
+    }
+
+    /** Adds a column of figures. */
+    public Table figure(String heading, int rank) {
+        columns.add(new Column(heading, Align.RIGHT, rank, false));
+        return this;
+    }
+
+    /** Adds a row, with a text for each column. */
+    public void row(List<String> texts) {
+        rows.add(List.copyOf(texts));
+    }
+
+    /**
+     * The headings, if there are any, and a line per row. Columns without any text in their rows are left out.
+     *
+     * @param width most characters of a line; it is kept unless what must stand whole is longer
+     */
+    public List<String> lines(int width) {
+        List<Integer> shown = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            int at = i;
+            if (rows.stream().anyMatch(row -> !row.get(at).isEmpty())) {
+                shown.add(i);
+            }
+        }
+        while (widthOf(shown, Wrapping.NAME_MIN) > width) {
+            Integer last = shown.stream()
+                    .max(Comparator.comparingInt(i -> columns.get(i).rank()))
+                    .filter(i -> columns.get(i).rank() > 0)
+                    .orElse(null);
+            if (last == null) {
+                break;
+            }
+            shown.remove(last);
+        }
+        int nameWidth = Integer.MAX_VALUE;
+        if (widthOf(shown, nameWidth) > width) {
+            nameWidth = Wrapping.NAME_MIN;
+            while (widthOf(shown, nameWidth + 1) <= width) {
+                nameWidth++;
+            }
+        }
+        return text(shown, nameWidth);
+    }
+
+    private int widthOf(List<Integer> shown, int nameWidth) {
+        return shown.stream().mapToInt(i -> widthOf(i, nameWidth)).sum() + GAP * (shown.size() - 1);
+    }
+
+    private int widthOf(int column, int nameWidth) {
+        Column c = columns.get(column);
+        int longest = Math.max(
+                c.heading().length(),
+                rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0));
+        return c.name() ? Math.min(longest, nameWidth) : longest;
+    }
+
+    private List<String> text(List<Integer> shown, int nameWidth) {
+        List<List<String>> texts = new ArrayList<>();
+        if (columns.stream().anyMatch(c -> !c.heading().isEmpty())) {
+            texts.add(shown.stream().map(i -> columns.get(i).heading()).toList());
+        }
+        for (List<String> row : rows) {
+            texts.add(shown.stream()
+                    .map(i -> columns.get(i).name() ? Wrapping.name(row.get(i), nameWidth) : row.get(i))
+                    .toList());
+        }
+        return Columns.lines(shown.stream().map(i -> columns.get(i).align()).toList(), texts);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Format;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Waits until members have said what they lack of something that is not sent, and prints it. Used by one thread. */
+final class DryRunMonitor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final Console console;
+    private final boolean json;
+
+    /** @param json whether the result is printed as an object */
+    DryRunMonitor(Console console, boolean json) {
+        this.console = console;
+        this.json = json;
+    }
+
+    /** @throws CommandFailedException if a member would not get it */
+    void follow(AdminClient client, SendReport begun) {
+        begun.notes().forEach(note -> console.note("banyan: " + note));
+        StallDetector stall = new StallDetector();
+        SendReport report = begun;
+        while (!report.done()) {
+            stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            Waiting.pause(POLL_INTERVAL);
+            report = client.transfers().progress(begun.id());
+        }
+        if (json) {
+            console.printJson(report);
+        } else if (report.rehearsal() != null) {
+            print(report, report.rehearsal());
+        }
+        require(report);
+    }
+
+    private void print(SendReport report, SendReport.Rehearsal rehearsal) {
+        String time = rehearsal.seconds() == null
+                ? "no time estimate until a transfer has been measured"
+                : "about " + Format.estimate(rehearsal.seconds());
+        console.print(report.fileName() + ", " + Format.bytes(report.fileBytes()) + ": "
+                + Format.count(rehearsal.lacking().size(), "member", "members") + " would receive it; " + time);
+        List<List<String>> rows = new ArrayList<>();
+        rehearsal
+                .lacking()
+                .forEach(lack -> rows.add(List.of(
+                        lack.member(), lack.bytes() == 0 ? "up to date" : "needs " + Format.bytes(lack.bytes()), "")));
+        rehearsal
+                .older()
+                .forEach(member -> rows.add(List.of(
+                        member,
+                        "OLDER",
+                        "this member, or one that relays to it, is too old for dry runs; upgrade it")));
+        report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
+        Columns.lines(Columns.left(3), rows).forEach(line -> console.print("  " + line));
+    }
+
+    private static void require(SendReport report) {
+        if (report.error() != null) {
+            throw new CommandFailedException("the node could not read " + report.fileName() + ": " + report.error());
+        }
+        if (report.members() == 0) {
+            throw new CommandFailedException("no member would receive " + report.fileName()
+                    + ": the node knows no other member of its group; check 'banyan status'");
+        }
+        if (!report.missing().isEmpty()) {
+            throw new CommandFailedException(report.fileName() + " would not reach "
+                    + report.missing().size() + " of " + report.members() + " members");
+        }
+    }
+}

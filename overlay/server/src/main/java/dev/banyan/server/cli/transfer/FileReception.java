@@ -1,0 +1,252 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Takes one file with a node that has just started: the newest that is on offer when it comes, or else the first that is sent; only
+ * files of one name count, if that is request. What else arrives meanwhile stays in the node's own directory. Used once, by one thread.
+ */
+final class FileReception {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /** Longer than the cluster takes to let a node in. */
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+    /** What is on offer is warned at once by the parent. */
+    private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
+
+    private final Console console;
+    private final Overlay node;
+    private final Request request;
+    private final Path staging;
+    private final CompletableFuture<String> signal;
+    private final long startNanos = System.nanoTime();
+
+    /**
+     * What is waited for.
+     *
+     * @param group in which it is sent
+     * @param fileName under which it is sent; empty for any
+     * @param directory where it shall be
+     * @param timeout from the start of the node until it is there
+     */
+    record Request(String group, Optional<String> fileName, Path directory, Duration timeout) {}
+
+    /**
+     * A file that arrived.
+     *
+     * @param transfer names the transfer
+     * @param source the node that sent it
+     * @param path where it is
+     * @param bytes its size
+     * @param seconds from the start of the node until it was there
+     */
+    record Result(String transfer, String source, String path, long bytes, double seconds) {}
+
+    /**
+     * @param staging where the node stores what it receives; on the file system of the request directory
+     * @param signal completes with the name of a signal that ends the wait
+     */
+    FileReception(Console console, Overlay node, Request request, Path staging, CompletableFuture<String> signal) {
+        this.console = console;
+        this.node = node;
+        this.request = request;
+        this.staging = staging;
+        this.signal = signal;
+    }
+
+    /**
+     * Joins the group and waits for the file.
+     *
+     * @throws CommandFailedException if the time is over, a signal came, or the file cannot be had
+     */
+    Result receive() {
+        Group group = join(request.group());
+        requireAdmission();
+        pause(ANNOUNCEMENT_DELAY);
+        TransferStatus first = first(group);
+        try (Progress progress = console.steadyProgress("receiving " + first.fileName(), first.fileBytes(), "")) {
+            TransferStatus status = first;
+            while (status.state() != TransferStatus.State.COMPLETE) {
+                requireNotFailed(status);
+                show(status, progress);
+                requireTime(() -> first.fileName() + " is still incomplete");
+                pause(POLL_INTERVAL);
+                status = find(group, first.id()).orElse(status);
+            }
+            show(status, progress);
+            return new Result(
+                    first.id(),
+                    first.source(),
+                    moved(first.fileName()).toString(),
+                    status.fileBytes(),
+                    (System.nanoTime() - startNanos) / 1e9);
+        }
+    }
+
+    /** How far a stream is nobody knows before its end. */
+    private static void show(TransferStatus status, Progress progress) {
+        if (status.growing()) {
+            progress.remark(Format.bytes(status.verifiedBytes()) + " so far");
+        } else {
+            progress.remark("");
+            progress.total(status.fileBytes());
+            progress.reached(status.verifiedBytes());
+        }
+    }
+
+    private Path moved(String fileName) {
+        Path target = request.directory().resolve(fileName);
+        if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandFailedException("received the directory " + fileName + ", but " + target
+                    + " already exists (--into); move it away and repeat the command");
+        }
+        try {
+            // A directory is there as a link to its version.
+            return Files.move(staging.resolve(fileName).toRealPath(), target, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot move " + fileName + " to " + target + " (--into): " + e, e);
+        }
+    }
+
+    /** A node that nobody takes in is the root of a tree of its own, where nobody will ever send anything. */
+    private void requireAdmission() {
+        long deadline = System.nanoTime() + Math.min(remainingNanos(), JOIN_TIMEOUT.toNanos());
+        while (true) {
+            ClusterView view = node.cluster().toCompletableFuture().join();
+            if (view.state() == ClusterView.State.MEMBER && view.members().size() > 1) {
+                return;
+            }
+            view.obstacle().ifPresent(obstacle -> {
+                throw new CommandFailedException("cannot join the cluster: " + obstacle);
+            });
+            if (System.nanoTime() >= deadline) {
+                throw new CommandFailedException("cannot join a cluster through " + view.seeds()
+                        + " (--seed); check that a node is running there, that it can reach this one at "
+                        + node.controlAddress()
+                        + " (--host), that --cluster matches, and that the seed is"
+                        + " exactly the address that 'banyan status' shows on that node");
+            }
+            pause(POLL_INTERVAL);
+        }
+    }
+
+    private Group join(String name) {
+        try {
+            CompletableFuture<Group> joined = node.join(name).toCompletableFuture();
+            CompletableFuture.anyOf(joined, signal).get(remainingNanos(), TimeUnit.NANOSECONDS);
+            requireNoSignal();
+            return joined.join();
+        } catch (TimeoutException e) {
+            throw timedOut(
+                    "not attached to the tree of group " + name,
+                    "check --seed and --cluster against 'banyan status' on a node of the cluster");
+        } catch (ExecutionException e) {
+            throw new CommandFailedException("cannot join group " + name + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    private TransferStatus first(Group group) {
+        boolean warned = false;
+        while (true) {
+            Optional<TransferStatus> first = group.transfers().stream()
+                    .filter(FileReception::isRelevant)
+                    .filter(t -> request.fileName().map(t.fileName()::equals).orElse(true))
+                    .reduce((older, newer) -> newer);
+            if (first.isPresent()) {
+                return first.get();
+            }
+            Optional<String> groupMismatch = groupMismatch();
+            if (!warned && groupMismatch.isPresent()) {
+                warned = true;
+                console.note("banyan: " + groupMismatch.get() + "; still waiting for a file");
+            }
+            requireTime(
+                    () -> request.fileName().map(name -> name + " was not").orElse("no file was") + " sent to group "
+                            + group.name()
+                            + groupMismatch.map(groups -> " (" + groups + ")").orElse(""));
+            pause(POLL_INTERVAL);
+        }
+    }
+
+    /** That the name of the group may be wrong: the members that this node has asked are all in other ones. */
+    private Optional<String> groupMismatch() {
+        List<String> groups = node.cluster().toCompletableFuture().join().otherGroups();
+        return groups.isEmpty() || groups.contains(request.group())
+                ? Optional.empty()
+                : Optional.of("group " + request.group() + " has no other known member, and the other nodes are in "
+                        + String.join(", ", groups) + "; check the group name");
+    }
+
+    /** What was over before this node came is none of its business. */
+    private static boolean isRelevant(TransferStatus status) {
+        return status.state() != TransferStatus.State.ENDED || status.verifiedBytes() > 0;
+    }
+
+    private static Optional<TransferStatus> find(Group group, String id) {
+        return group.transfers().stream().filter(t -> t.id().equals(id)).findFirst();
+    }
+
+    private static void requireNotFailed(TransferStatus status) {
+        if (status.state() == TransferStatus.State.FAILED) {
+            throw new CommandFailedException(status.fileName() + " from " + status.source() + " cannot be stored: "
+                    + status.detail() + "; send it again");
+        }
+        if (status.state() == TransferStatus.State.ENDED) {
+            throw new CommandFailedException(status.source() + " ended the transfer of " + status.fileName()
+                    + " before it was complete"
+                    + (status.detail().isEmpty() ? "" : ": " + status.detail()) + "; send it again");
+        }
+    }
+
+    private void pause(Duration time) {
+        Waiting.pause(time);
+        requireNoSignal();
+    }
+
+    private void requireNoSignal() {
+        if (signal.isDone()) {
+            throw new CommandFailedException(
+                    "stopped by " + signal.join() + " before the file was received", ExitCode.ofSignal(signal.join()));
+        }
+    }
+
+    private void requireTime(Supplier<String> what) {
+        if (remainingNanos() <= 0) {
+            throw timedOut(what.get(), "increase it and try again");
+        }
+    }
+
+    private CommandFailedException timedOut(String what, String advice) {
+        return new CommandFailedException(
+                "timed out after " + Durations.text(request.timeout()) + " (--timeout): " + what + "; " + advice);
+    }
+
+    private long remainingNanos() {
+        return request.timeout().toNanos() - (System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,212 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.DurationConverter;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.LeaveOnSignal;
+import dev.banyan.server.cli.LogLevel;
+import dev.banyan.server.cli.Signals;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code banyan receive}: a node of its own that takes one file and leaves. */
+@Command(
+        name = "receive",
+        description = {
+            "Receive one file with a temporary node.",
+            "Starts a node, joins GROUP, receives one file, prints its path and leaves. While it runs,"
+                    + " the node relays data like any other member.",
+            "It receives the newest available file, or else the next one that is sent. A completed"
+                    + " transfer remains available for the source's banyan.bulk.keep, so use --file to wait for a"
+                    + " specific file.",
+            "On SIGINT (Ctrl-C), SIGTERM or SIGHUP, the node leaves gracefully without the file. A"
+                    + " second signal stops it immediately, which can leave a .banyan-receive-* directory in DIR."
+        },
+        footer = {
+            "banyan receive main --into /tmp/in --seed 10.0.0.7:7350 --host 10.0.0.20",
+            "banyan receive main --into . --seed 127.0.0.1:7351 --file app.tar"
+        })
+public final class ReceiveCommand implements Runnable {
+    private static final int SUFFIX_BOUND = 0x10000;
+
+    private final Console console;
+    private final Function<OverlaySettings, Overlay> starter;
+    private final Signals signals;
+    private final CompletableFuture<String> signal = new CompletableFuture<>();
+
+    @Parameters(paramLabel = "GROUP", description = "The group to join.")
+    private String group = "";
+
+    @Option(
+            names = "--file",
+            paramLabel = "NAME",
+            description = "Wait for the file with this name (without a path) and ignore others.")
+    private @Nullable String file;
+
+    @Option(
+            names = "--into",
+            required = true,
+            paramLabel = "DIR",
+            description = "The target directory, created if necessary. A file with the same name is replaced.")
+    private Path into = Path.of("");
+
+    @Option(
+            names = "--seed",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "The control address of a node in the cluster, as shown by 'banyan status'." + " Repeatable.")
+    private List<String> seeds = new ArrayList<>();
+
+    @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster name (default: banyan.cluster).")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "The name of this node, unique in the cluster (default: receive-PID-RANDOM).")
+    private @Nullable String name;
+
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            description = "The address at which other nodes can reach this machine (default:"
+                    + " banyan.control.host and banyan.link.host, which are loopback).")
+    private @Nullable String host;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "10m",
+            converter = DurationConverter.class,
+            description = "Fail after this time, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
+    private Duration timeout = Duration.ZERO;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Override a setting of the node. Repeatable.")
+    private List<String> overrides = new ArrayList<>();
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    ReceiveCommand(Console console) {
+        this(console, Overlay::start, new JvmSignals());
+    }
+
+    /** @param starter starts a node, as {@link Overlay#start} does */
+    ReceiveCommand(Console console, Function<OverlaySettings, Overlay> starter, Signals signals) {
+        this.console = console;
+        this.starter = starter;
+        this.signals = signals;
+    }
+
+    @Override
+    public void run() {
+        if (file != null && !FileNames.isValid(file)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
+        }
+        Path directory = directory();
+        // Others come and go while it waits, and Pekko warns of each that it cannot reach.
+        LogLevel.expectWarningsOf("org.apache.pekko");
+        signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, signal::complete));
+        Path staging = staging(directory);
+        FileReception.Result result;
+        try {
+            result = receive(settings(staging), staging, directory);
+        } catch (OverlayException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        } finally {
+            remove(staging);
+        }
+        if (json) {
+            console.printJson(result);
+        } else {
+            console.print(result.path());
+        }
+    }
+
+    private FileReception.Result receive(OverlaySettings settings, Path staging, Path directory) {
+        FileReception.Request request = new FileReception.Request(group, Optional.ofNullable(file), directory, timeout);
+        try (Overlay node = starter.apply(settings)) {
+            console.note(
+                    "banyan: " + node.name() + " is joining group " + group + " through " + String.join(", ", seeds));
+            return new FileReception(console, node, request, staging, signal).receive();
+        }
+    }
+
+    private Path directory() {
+        Path directory = into.toAbsolutePath().normalize();
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot create the directory " + directory + " (--into): " + e, e);
+        }
+        if (!Files.isWritable(directory)) {
+            throw new CommandFailedException("cannot write to " + directory + " (--into); make it writable");
+        }
+        return directory;
+    }
+
+    /** Beside the file, so that it appears there in one step; whatever else is on offer stays in it and goes with it. */
+    private static Path staging(Path directory) {
+        try {
+            return Files.createTempDirectory(directory, ".banyan-receive-");
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot write to " + directory + " (--into): " + e, e);
+        }
+    }
+
+    private void remove(Path staging) {
+        try (Stream<Path> files = Files.walk(staging)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            console.note("banyan: cannot remove " + staging + ": " + e);
+        }
+    }
+
+    private OverlaySettings settings(Path directory) {
+        OverlaySettings settings = NodeConfig.load(overrides)
+                .withName(name == null ? ownName() : name)
+                .withSeeds(seeds)
+                .with("banyan.bulk.receive-directory", directory.toString());
+        if (cluster != null) {
+            settings = settings.with("banyan.cluster", cluster);
+        }
+        if (host != null) {
+            settings = settings.with("banyan.control.host", host).with("banyan.link.host", host);
+        }
+        return settings;
+    }
+
+    private static String ownName() {
+        int suffix = ThreadLocalRandom.current().nextInt(SUFFIX_BOUND);
+        return "receive-" + ProcessHandle.current().pid() + "-" + Integer.toHexString(suffix);
+    }
+}

@@ -1,0 +1,85 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferMembers.Member;
+import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import dev.banyan.server.cli.text.Wrapping;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** What each member makes of a transfer, for people: those that have the file first, so that the others stand at the end. */
+final class RecipientsText {
+    private static final String VERIFIED = "VERIFIED";
+
+    private RecipientsText() {}
+
+    /** @param width most characters of a line */
+    static List<String> of(TransferMembers found, int width) {
+        TransferReport transfer = found.transfer();
+        List<String> lines = new ArrayList<>(Wrapping.lines(
+                transfer.fileName() + ", " + TransferTable.size(transfer) + ", from " + transfer.source() + ": "
+                        + how(transfer) + verifiedCount(transfer),
+                width,
+                2));
+        Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
+        found.members().stream()
+                .sorted(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
+                        .thenComparing(Member::member))
+                .forEach(m -> table.row(List.of(m.member(), state(m), done(m, transfer), detail(m))));
+        table.lines(width).forEach(line -> lines.add("  " + line));
+        if (transfer.receivers() == null) {
+            lines.addAll(Wrapping.lines(
+                    "only " + transfer.source() + " knows the progress of the other recipients; run this command there",
+                    width,
+                    0));
+        }
+        return lines;
+    }
+
+    /** As in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */
+    private static String how(TransferReport transfer) {
+        String state = TransferTable.state(transfer);
+        String detail = TransferTable.note(transfer);
+        return detail.startsWith(state) ? detail : state + (detail.isEmpty() ? "" : ", " + detail);
+    }
+
+    private static String verifiedCount(TransferReport transfer) {
+        TransferReport.Receivers receivers = transfer.receivers();
+        return receivers == null ? "" : ", " + receivers.verified() + " of " + receivers.members() + " verified";
+    }
+
+    /** Why a transfer was cancelled stands above all members. */
+    private static String detail(Member member) {
+        if (member.hook() != null) {
+            return "hook: " + HookText.of(member.hook());
+        }
+        return member.state().equals("CANCELLED") ? "" : member.detail();
+    }
+
+    private static String state(Member member) {
+        return switch (member.state()) {
+            case "WAITING" -> "waiting";
+            case "RECEIVING" -> "receiving";
+            case VERIFIED -> member.hook() != null && member.hook().state().equals("FAILED") ? "failed" : "verified";
+            case "FAILED" -> "failed";
+            case "GONE" -> "gone";
+            case "LEFT" -> "left";
+            case "CANCELLED" -> "cancelled";
+            default -> member.state();
+        };
+    }
+
+    /** Nothing for those of whom it is not known. */
+    private static String done(Member member, TransferReport transfer) {
+        boolean known = member.state().equals("RECEIVING") || member.verifiedBytes() > 0;
+        if (!known && !member.state().equals(VERIFIED)) {
+            return "";
+        }
+        return transfer.growing()
+                ? Format.bytes(member.verifiedBytes())
+                : Format.share(member.verifiedBytes(), transfer.fileBytes());
+    }
+}

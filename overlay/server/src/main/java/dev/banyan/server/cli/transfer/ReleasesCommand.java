@@ -1,0 +1,153 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.ReleasesReport.Version;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan releases}: which versions of directories the members of a running node's group have. */
+@Command(
+        name = "releases",
+        description = {
+            "List the versions of received directories.",
+            "For each version, shows on how many members it is current and how many retain it as a"
+                    + " previous version. Members whose current version differs from the majority, or that have"
+                    + " none, are listed on stderr."
+        },
+        footer = {"banyan releases", "banyan releases app --json"})
+public final class ReleasesCommand implements Runnable {
+
+    private final Console console;
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "List only the versions of this directory.")
+    private @Nullable String name;
+
+    @Option(names = "--json", description = "Print every member's versions as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    ReleasesCommand(Console console) {
+        this.console = console;
+    }
+
+    /** The same version at all members that have it. */
+    private static final class Row {
+        private final List<Version> everywhere = new ArrayList<>();
+
+        long present() {
+            return everywhere.stream().filter(Version::present).count();
+        }
+
+        String since() {
+            return everywhere.stream()
+                    .map(Version::since)
+                    .max(Comparator.naturalOrder())
+                    .orElse("");
+        }
+    }
+
+    @Override
+    public void run() {
+        ReleasesReport report = node.client().transfers().releases(Optional.ofNullable(name));
+        if (json) {
+            console.printJson(report);
+            return;
+        }
+        Map<String, Row> rows = new LinkedHashMap<>();
+        report.versions().stream()
+                .sorted(Comparator.comparing(Version::name))
+                .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), key -> new Row())
+                        .everywhere
+                        .add(version));
+        Table table = new Table()
+                .name("directory")
+                .text("version", 0)
+                .figure("current on", 0)
+                .figure("previous on", 0)
+                .figure("size", 1)
+                .figure("entries", 2)
+                .name("source");
+        rows.values().stream()
+                .sorted(Comparator.comparing((Row row) -> row.everywhere.get(0).name())
+                        .thenComparing(Row::present, Comparator.reverseOrder())
+                        .thenComparing(Row::since, Comparator.reverseOrder()))
+                .forEach(row -> {
+                    Version version = row.everywhere.get(0);
+                    table.row(List.of(
+                            version.name(),
+                            VersionId.abbreviate(version.version()),
+                            String.valueOf(row.present()),
+                            String.valueOf(row.everywhere.size() - row.present()),
+                            Format.bytes(version.bytes()),
+                            String.valueOf(version.names()),
+                            version.source()));
+                });
+        if (rows.isEmpty()) {
+            console.note(
+                    "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
+        } else {
+            table.lines(console.resultColumns()).forEach(console::print);
+        }
+        report.versions().stream()
+                .map(Version::name)
+                .distinct()
+                .sorted()
+                .forEach(directory -> noteDifferences(directory, report));
+        if (!report.silent().isEmpty()) {
+            console.note("banyan: no response from " + String.join(", ", report.silent()));
+        }
+    }
+
+    /** Names the members that do not run the most common version. The nodes that sent the directory are not expected to have it. */
+    private void noteDifferences(String directory, ReleasesReport report) {
+        Map<String, List<String>> running = new TreeMap<>();
+        Set<String> without = new TreeSet<>(report.members());
+        for (Version version : report.versions()) {
+            if (version.name().equals(directory)) {
+                without.remove(version.source());
+                if (version.present()) {
+                    without.remove(version.member());
+                    running.computeIfAbsent(version.version(), id -> new ArrayList<>())
+                            .add(version.member());
+                }
+            }
+        }
+        int most = running.values().stream().mapToInt(List::size).max().orElse(0);
+        boolean isTie = running.values().stream()
+                        .filter(members -> members.size() == most)
+                        .count()
+                > 1;
+        running.forEach((id, members) -> {
+            if (isTie || members.size() < most) {
+                console.note("banyan: " + directory + " is at version " + VersionId.abbreviate(id) + " on "
+                        + listed(members));
+            }
+        });
+        if (!without.isEmpty()) {
+            console.note("banyan: " + directory + " is not on " + listed(List.copyOf(without)));
+        }
+    }
+
+    private static String listed(List<String> members) {
+        return Format.names(members) + (members.size() > Format.NAMES_MAX ? " (see --json)" : "");
+    }
+}

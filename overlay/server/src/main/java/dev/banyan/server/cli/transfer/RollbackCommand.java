@@ -1,0 +1,75 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.TargetOptions;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan rollback}: members go back to a version of a directory that they keep. */
+@Command(
+        name = "rollback",
+        description = {
+            "Roll a directory back to its previous version.",
+            "Undoes the latest release that is current on a selected member. Each member verifies its"
+                    + " copy, switches to it and runs its hook. A member that lacks the version downloads it from"
+                    + " another. 'banyan releases NAME' lists the versions."
+        },
+        footer = {"banyan rollback app", "banyan rollback app --version-id 3f2a9c1b --where stage=test"})
+public final class RollbackCommand implements Runnable {
+    private final Console console;
+    private final Signals signals;
+
+    @Parameters(paramLabel = "NAME", description = "The name of the directory on the members.")
+    private String name = "";
+
+    @Option(
+            names = "--version-id",
+            paramLabel = "DIGITS",
+            description = "Switch to this version, older or newer. Give its leading digits, as shown by"
+                    + " 'banyan releases'.")
+    private @Nullable String version;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "COUNT",
+            defaultValue = "all",
+            converter = WaitTarget.Converter.class,
+            description = "The members to wait for: 'all', a number, or 'none' (default: ${DEFAULT-VALUE}).")
+    private WaitTarget wait = new WaitTarget(0);
+
+    @Option(names = "--json", description = "Print the final state as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    RollbackCommand(Console console) {
+        this(console, new JvmSignals());
+    }
+
+    RollbackCommand(Console console, Signals signals) {
+        this.console = console;
+        this.signals = signals;
+    }
+
+    @Override
+    public void run() {
+        AdminClient client = node.client();
+        new TransferMonitor(console, signals, node, wait, json)
+                .follow(
+                        client,
+                        client.transfers()
+                                .rollback(name, Optional.ofNullable(version), targets.members(console, client)));
+    }
+}

@@ -1,0 +1,237 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.LimitConverter;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.TargetOptions;
+import dev.banyan.server.cli.text.ShellWord;
+import dev.banyan.tree.config.BitRate;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code banyan send}: a running node sends a file or a directory to its group. */
+@Command(
+        name = "send",
+        description = {
+            "Send a file or a directory to the group.",
+            "Sends FILE to all other members and waits until they have verified it. Machines that are"
+                    + " down are not counted; use --wait with a number to require a minimum. Members that join"
+                    + " within banyan.bulk.keep (10 minutes by default) also receive the file.",
+            "The node reads FILE itself, so it must be readable by the node's user and must not change"
+                    + " during the transfer. Interrupting this command does not stop the transfer; 'banyan"
+                    + " transfers cancel' does.",
+            "Each member commits a directory atomically, by switching a symbolic link to the new"
+                    + " version. Files that were deleted from the source directory are absent from that version.",
+            "If FILE is '-', stdin is streamed to the members as it is read. The file appears on them"
+                    + " when the stream is complete."
+        },
+        footer = {
+            "banyan send release.iso",
+            "banyan send dist --name app --exclude '*.log' --where role=web",
+            "# Show what would be transferred",
+            "banyan send /srv/app --dry-run",
+            "pg_dump shop | banyan send - --name shop.sql"
+        })
+public final class SendCommand implements Runnable {
+    private static final String STDIN = "-";
+    private static final Pattern URL =
+            Pattern.compile("[a-zA-Z][a-zA-Z0-9+.-]*://[^/]*(/([^?#]*/)?(?<last>[^/?#]+)?.*)?");
+
+    private final Console console;
+    private final InputStream stdin;
+    private final Signals signals;
+
+    @Parameters(paramLabel = "FILE", description = "The file or directory, or '-' for stdin.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "The name under which members store the file or directory (default: its own). Required with '-'.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "COUNT",
+            defaultValue = "all",
+            converter = WaitTarget.Converter.class,
+            description = "'all': wait until every recipient has the file or has failed; a number: wait for"
+                    + " that many, and fail if fewer succeed; 'none': print the transfer ID and return"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private WaitTarget wait = new WaitTarget(0);
+
+    @Option(
+            names = "--limit",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
+                    + " 64kbit or 40mbit. 'banyan transfers limit' changes it later.")
+    private @Nullable BitRate limit;
+
+    @Mixin
+    private final TargetOptions targets = new TargetOptions();
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "GLOB",
+            description = "Exclude matching files from a directory, in .gitignore syntax. Files named"
+                    + " .banyanignore in the directory also apply. Repeatable.")
+    private List<String> exclude = List.of();
+
+    @Option(
+            names = "--include",
+            paramLabel = "GLOB",
+            description = "Re-include matching files. Has no effect inside an excluded directory. Repeatable.")
+    private List<String> include = List.of();
+
+    @Option(
+            names = "--owner",
+            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Applied only by"
+                    + " recipients that run as root with banyan.bulk.receive-owners = on.")
+    private boolean withOwners;
+
+    @Option(
+            names = "--keep-versions",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "How many previous versions of a directory each member retains (default:"
+                    + " ${DEFAULT-VALUE}). A previous version always remains for at least 10 minutes.")
+    private int keepVersions;
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the recipients, how much data each needs and the estimated time, without"
+                    + " sending or changing anything.")
+    private boolean dryRun;
+
+    @Option(names = "--json", description = "Print the final state as a JSON object.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    SendCommand(Console console) {
+        this(console, System.in, new JvmSignals());
+    }
+
+    /** @param stdin in place of that of this process */
+    public SendCommand(Console console, InputStream stdin, Signals signals) {
+        this.console = console;
+        this.stdin = new Stdin(stdin);
+        this.signals = signals;
+    }
+
+    @Override
+    public void run() {
+        AdminClient client = node.client();
+        SendReport begun = begin(client);
+        if (begun.fileBytes() == 0) {
+            console.note("banyan: " + begun.fileName() + " is empty (0 bytes), and replaces any file of that name");
+        }
+        if (dryRun) {
+            new DryRunMonitor(console, json).follow(client, begun);
+            return;
+        }
+        try {
+            new TransferMonitor(console, signals, node, wait, json).follow(client, begun);
+        } finally {
+            if (withOwners && !wait.isNone()) {
+                warnOfMissingOwners(client, begun);
+            }
+        }
+    }
+
+    private SendReport begin(AdminClient client) {
+        if (file.toString().isEmpty()) {
+            console.note("banyan: FILE is an empty string, which means the working directory; is a variable unset?");
+        }
+        boolean piped = file.toString().equals(STDIN);
+        if (name != null && !FileNames.isValid(name)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--name must be a file name without a path, was '" + name + "'");
+        }
+        if (!piped) {
+            requireNoUrl();
+            DirectoryOptions directory = directory();
+            SendOptions options = new SendOptions(
+                    limit == null ? 0 : limit.bitsPerSecond(), targets.others(console, client), directory, dryRun);
+            return client.transfers().send(file.toAbsolutePath().normalize(), Optional.ofNullable(name), options);
+        }
+        if (name == null) {
+            throw new ParameterException(spec.commandLine(), "sending stdin requires a name: send - --name NAME");
+        }
+        if (dryRun) {
+            throw new ParameterException(spec.commandLine(), "--dry-run cannot be used with stdin");
+        }
+        return client.transfers().send(stdin, name, Optional.ofNullable(limit), targets.others(console, client));
+    }
+
+    private void warnOfMissingOwners(AdminClient client, SendReport sent) {
+        List<String> without = client.transfers().releases(Optional.of(sent.fileName())).versions().stream()
+                .filter(version -> version.transfer().equals(sent.id()) && !version.owners())
+                .map(ReleasesReport.Version::member)
+                .toList();
+        if (!without.isEmpty()) {
+            console.note("banyan: owners were not applied on " + String.join(", ", without)
+                    + ": these nodes must run as root with banyan.bulk.receive-owners = on");
+        }
+    }
+
+    private DirectoryOptions directory() {
+        try {
+            return new DirectoryOptions(exclude, include, withOwners, keepVersions);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--keep-versions: " + e.getMessage());
+        }
+    }
+
+    private void requireNoUrl() {
+        String typed = spec.commandLine()
+                .getParseResult()
+                .matchedPositional(0)
+                .originalStringValues()
+                .get(0);
+        Matcher url = URL.matcher(typed);
+        if (url.matches() && !Files.exists(file)) {
+            String last = url.group("last");
+            String shown = HttpUrl.redact(typed);
+            throw new CommandFailedException(shown + " is a URL, not a file; use 'banyan get' or"
+                    + " 'banyan preload', or pipe it: "
+                    + piped(
+                            "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL"),
+                            last == null ? "NAME" : last));
+        }
+    }
+
+    private String piped(String source, String as) {
+        return source + " | banyan send - --name " + ShellWord.of(as) + node.typed();
+    }
+}

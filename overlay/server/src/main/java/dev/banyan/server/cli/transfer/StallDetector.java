@@ -1,0 +1,68 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.text.Format;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Notices when a transfer does not move and names those that hold it up. Used by one thread. */
+final class StallDetector {
+    private static final Duration FIRST_WARNING = Duration.ofSeconds(5);
+    private static final int NAMES_MAX = 5;
+
+    private @Nullable Snapshot last;
+    private long progressNanos;
+    private long warnAfterNanos = FIRST_WARNING.toNanos();
+
+    private record Snapshot(int members, int verified, int failed, long verifiedBytes, int through) {
+        static Snapshot of(SendReport report) {
+            return new Snapshot(
+                    report.members(), report.verified(), report.failed(), report.verifiedBytes(), report.through());
+        }
+    }
+
+    /**
+     * Looks at how far it is.
+     *
+     * @param nowNanos monotonic time; never decreases
+     * @return what to tell: after 5 s without a move, then each time the time without one has doubled
+     */
+    Optional<String> check(long nowNanos, SendReport report) {
+        Snapshot snapshot = Snapshot.of(report);
+        if (!snapshot.equals(last)) {
+            last = snapshot;
+            progressNanos = nowNanos;
+            warnAfterNanos = FIRST_WARNING.toNanos();
+            return Optional.empty();
+        }
+        long stalledNanos = nowNanos - progressNanos;
+        if (stalledNanos < warnAfterNanos) {
+            return Optional.empty();
+        }
+        warnAfterNanos *= 2;
+        return Optional.of("no progress for "
+                + Format.duration(Duration.ofNanos(stalledNanos).truncatedTo(ChronoUnit.SECONDS)) + "; "
+                + waitsFor(report));
+    }
+
+    private static String waitsFor(SendReport report) {
+        if (report.unfinished().isEmpty()
+                && report.hooks() != null
+                && report.hooks().running() > 0) {
+            return "the hook is still running on " + Format.count(report.hooks().running(), "member", "members");
+        }
+        if (report.unfinished().isEmpty()) {
+            return report.members() == 0 ? "no recipient is known yet" : "waiting for the recipients' results";
+        }
+        int more = report.members() - report.verified() - report.failed() - NAMES_MAX;
+        return "waiting for "
+                + report.unfinished().stream()
+                        .limit(NAMES_MAX)
+                        .map(u -> u.member() + " (" + Format.share(u.verifiedBytes(), report.fileBytes()) + ")")
+                        .collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code banyan transfers cancel}: ends a transfer for the whole group. */
+@Command(
+        name = "cancel",
+        description = {
+            "Cancel a transfer on all members.",
+            "Members delete their partial copies. Run this on the source of the transfer."
+        },
+        footer = {"banyan transfers cancel node-1/1700000000000/3"})
+final class TransferCancelCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(
+            paramLabel = "ID",
+            converter = TransferIdConverter.class,
+            description = "The transfer ID, as listed by 'banyan transfers'.")
+    private String id = "";
+
+    /** Has the options that name the node, wherever they stand. */
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private TransfersCommand parent;
+
+    TransferCancelCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        SendReport report = parent.client().cancel(id);
+        String had = report.verified() == 0
+                ? ""
+                : "; " + report.verified() + " of " + report.members() + " recipients already have the file";
+        console.print(id + ": cancelled" + had);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.FirstSignal;
+import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/** Follows what a node sends for a command, and tells how it ends. Used by one thread. */
+public final class TransferMonitor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    /** Larger files do not go out with their announcement, whatever banyan.bulk.inline-limit is. */
+    private static final int ANNOUNCED_BYTES_MAX = 32 << 10;
+
+    /** Members that an error names. */
+    private static final int FAILURES_MAX = 5;
+
+    /** Outcomes of members that still get the file if they return. */
+    private static final List<String> AWAY = List.of("GONE", "LEFT");
+
+    private final Console console;
+    private final Signals signals;
+    private final NodeOptions node;
+    private final WaitTarget wait;
+    private final boolean json;
+
+    /**
+     * @param wait for how many members
+     * @param json whether the result is printed as an object
+     */
+    public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
+        this.console = console;
+        this.signals = signals;
+        this.node = node;
+        this.wait = wait;
+        this.json = json;
+    }
+
+    /**
+     * Waits, and prints the result.
+     *
+     * @throws CommandFailedException if fewer members have it than it waits for
+     */
+    public void follow(AdminClient client, SendReport begun) {
+        if (begun.rollbackVersion() != null) {
+            String line = begun.fileName() + ": rolling back to version " + shortVersion(begun);
+            if (json || wait.isNone()) {
+                console.note("banyan: " + line);
+            } else {
+                console.print(line);
+            }
+        }
+        begun.notes().forEach(note -> console.note("banyan: " + note));
+        SendReport report = wait.isNone() ? begun : watch(client, begun);
+        if (json) {
+            console.printJson(report);
+        } else if (wait.isNone()) {
+            console.print(report.id());
+        } else {
+            printResult(report);
+        }
+        if (wait.isAll()) {
+            requireAll(report);
+        } else if (!wait.isNone()) {
+            requireSome(report);
+        }
+    }
+
+    private static String shortVersion(SendReport rollback) {
+        return VersionId.abbreviate(String.valueOf(rollback.rollbackVersion()));
+    }
+
+    /** A plain second rollback would go back one more version. */
+    private static String retry(SendReport rollback) {
+        return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
+                + "'";
+    }
+
+    private SendReport watch(AdminClient client, SendReport begun) {
+        AtomicInteger signal = new AtomicInteger();
+        Thread waiting = Thread.currentThread();
+        signals.redirect(new FirstSignal(signals, System::nanoTime, (signalName, number) -> {
+            signal.set(number);
+            waiting.interrupt();
+        }));
+        try (Progress progress = begun.rollbackVersion() != null
+                ? bytes -> {}
+                : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
+            try {
+                return watch(client, begun, progress);
+            } finally {
+                // Else the progress line would not wait until it is drawn for the last time.
+                Thread.interrupted();
+            }
+        } catch (CommandFailedException e) {
+            if (signal.get() == 0) {
+                throw e;
+            }
+            throw new CommandFailedException(
+                    "the transfer continues; 'banyan transfers cancel " + begun.id() + node.typed() + "' stops it",
+                    ExitCode.ofSignal(signal.get()));
+        }
+    }
+
+    private SendReport watch(AdminClient client, SendReport begun, Progress progress) {
+        StallDetector stall = new StallDetector();
+        SendReport report = begun;
+        long shown = 0;
+        while (true) {
+            progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
+            shown = Math.max(shown, bytesEach(report));
+            progress.reached(shown);
+            if (wait.isReached(report)) {
+                return report;
+            }
+            stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            Waiting.pause(POLL_INTERVAL);
+            report = client.transfers().progress(begun.id());
+        }
+    }
+
+    private static String hooks(SendReport report) {
+        return report.hooks() == null
+                ? ""
+                : ", hook succeeded on " + report.hooks().worked() + " of " + report.withHook();
+    }
+
+    /** What a receiver that is alive has, on average. */
+    private static long bytesEach(SendReport report) {
+        int alive = report.members() - report.failed();
+        return alive <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / alive);
+    }
+
+    private void printResult(SendReport report) {
+        String line = report.fileName() + ": " + report.verified() + " of " + report.members() + " verified"
+                + hooks(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
+        boolean enough =
+                (complete(report) && report.through() == report.members()) || report.through() >= wait.members();
+        console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
+        if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
+            console.note("banyan: no data was sent: the recipients already had this content");
+        }
+        List<List<String>> rows = new ArrayList<>();
+        report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
+        if (report.hooks() != null) {
+            report.hooks().failures().forEach(f -> rows.add(List.of(f.member(), "HOOK", HookText.of(f.hook()))));
+        }
+        Columns.lines(Columns.left(3), rows).forEach(missing -> console.print("  " + missing));
+    }
+
+    private static boolean complete(SendReport report) {
+        return report.error() == null && report.members() > 0 && report.verified() == report.members();
+    }
+
+    private void requireSome(SendReport report) {
+        if (report.through() < wait.members()) {
+            requireAll(report);
+            throw new CommandFailedException(report.fileName() + " reached all recipients (" + report.verified()
+                    + "), but " + wait.members() + " were required");
+        }
+    }
+
+    private static void requireHooks(SendReport report) {
+        if (report.through() == report.members() || report.hooks() == null) {
+            return;
+        }
+        String where = report.hooks().failures().stream()
+                .limit(FAILURES_MAX)
+                .map(f -> f.member() + " (" + HookText.of(f.hook()) + ")")
+                .collect(Collectors.joining(", "));
+        int more = report.hooks().failures().size() - FAILURES_MAX;
+        throw new CommandFailedException("the hook for " + report.fileName() + " failed on " + where
+                + (more > 0 ? " and " + more + " more" : "")
+                + (report.rollbackVersion() == null
+                        ? "; send it again to rerun the hook"
+                        : "; to run it again, use " + retry(report)
+                                + " with the same members, on a node that hook-from names"));
+    }
+
+    private static void requireAll(SendReport report) {
+        if (report.error() != null) {
+            throw new CommandFailedException("the node could not send " + report.fileName() + ": " + report.error());
+        }
+        if (report.members() == 0) {
+            throw new CommandFailedException("no member received " + report.fileName()
+                    + ": the node knows no other member of its group; check 'banyan status'");
+        }
+        int missing = report.members() - report.verified();
+        if (missing > 0 && report.rollbackVersion() != null) {
+            throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
+                    + " of " + report.members() + " members; to repeat it, use " + retry(report)
+                    + " with the same members");
+        }
+        if (missing > 0) {
+            boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
+            throw new CommandFailedException(report.fileName() + " is missing on " + missing + " of " + report.members()
+                    + " members"
+                    + (mayReturn ? "; members that return within the source's banyan.bulk.keep still receive it" : ""));
+        }
+        requireHooks(report);
+    }
+}

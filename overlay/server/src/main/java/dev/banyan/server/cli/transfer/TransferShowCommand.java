@@ -1,0 +1,49 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.cli.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code banyan transfers show}: who has a file, and how far the others are. */
+@Command(
+        name = "show",
+        description = {
+            "Show each recipient's progress in a transfer.",
+            "Works during and after the transfer. Run this on the source; any other node knows only its"
+                    + " own progress."
+        },
+        footer = {"banyan transfers show node-1/1700000000000/3"})
+final class TransferShowCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(
+            paramLabel = "ID",
+            converter = TransferIdConverter.class,
+            description = "The transfer ID, as listed by 'banyan transfers'.")
+    private String id = "";
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    /** Has the options that name the node, wherever they stand. */
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private TransfersCommand parent;
+
+    TransferShowCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        TransferMembers found = parent.client().recipients(id);
+        if (json) {
+            console.printJson(found);
+        } else {
+            RecipientsText.of(found, console.resultColumns()).forEach(console::print);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.banyan.server.cli.transfer;
+
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import dev.banyan.server.cli.text.Wrapping;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Transfers at a node, for people: a line each, below a line of headings. */
+final class TransferTable {
+    private static final String NOTE_INDENT = "    ";
+
+    private TransferTable() {}
+
+    /**
+     * In a terminal the reason of a failure has lines of its own; elsewhere it ends the line of its transfer.
+     *
+     * @param width most characters of a line
+     */
+    static List<String> of(List<TransferReport> transfers, int width) {
+        boolean whole = width == Integer.MAX_VALUE;
+        boolean rejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
+        Table table = new Table()
+                .text("id", 0)
+                .name("file")
+                .text("state", 0)
+                .figure("done", 0)
+                .figure("verified", 1)
+                .figure("size", 2)
+                .figure("received", 5)
+                .figure("rejected", 3)
+                .figure("sent", 4)
+                .figure("limit", 6)
+                .figure("resumed", 7)
+                .text("", 8);
+        for (TransferReport t : transfers) {
+            table.row(List.of(
+                    t.id(),
+                    t.directory() ? t.fileName() + "/" : t.fileName(),
+                    state(t),
+                    done(t),
+                    verifiedCount(t),
+                    size(t),
+                    Format.bytes(t.bytesReceived()),
+                    rejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "",
+                    Format.bytes(t.bytesSent()),
+                    t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
+                    Format.bytes(t.resumedBytes()),
+                    whole ? note(t) : ""));
+        }
+        List<String> lines = table.lines(width);
+        return whole ? lines : withNotes(lines, transfers, width);
+    }
+
+    private static List<String> withNotes(List<String> table, List<TransferReport> transfers, int width) {
+        List<String> lines = new ArrayList<>(table.subList(0, 1));
+        for (int i = 0; i < transfers.size(); i++) {
+            lines.add(table.get(i + 1));
+            String detail = note(transfers.get(i));
+            if (!detail.isEmpty()) {
+                lines.addAll(Wrapping.lines(NOTE_INDENT + detail, width, NOTE_INDENT.length()));
+            }
+        }
+        return lines;
+    }
+
+    /** What the node does with it or how it ended, in a word. An earlier version does not tell how it ended. */
+    static String state(TransferReport transfer) {
+        String outcome = transfer.outcome();
+        if ("COMPLETE".equals(outcome) && hasFailedHook(transfer)) {
+            return "failed";
+        }
+        return switch (outcome == null ? transfer.state() : outcome) {
+            case "SENDING" -> "sending";
+            case "RECEIVING" -> "receiving";
+            case "COMPLETE" -> "complete";
+            case "PARTIAL" -> "partial";
+            case "NOBODY" -> "nobody";
+            case "CANCELLED" -> "cancelled";
+            case "FAILED" -> "failed";
+            case "ENDED" -> "ended";
+            default -> outcome == null ? transfer.state() : outcome;
+        };
+    }
+
+    private static boolean hasFailedHook(TransferReport transfer) {
+        return (transfer.receivers() != null && transfer.receivers().hooksFailed() > 0)
+                || (transfer.hook() != null && transfer.hook().state().equals("FAILED"));
+    }
+
+    /** Why it failed or ended early, and the hooks that have not succeeded; may be empty. */
+    static String note(TransferReport transfer) {
+        List<String> parts = new ArrayList<>();
+        if (!transfer.detail().isEmpty()) {
+            parts.add(transfer.detail());
+        }
+        TransferReport.Receivers receivers = transfer.receivers();
+        if (receivers != null && receivers.hooksFailed() > 0) {
+            parts.add("hook failed on " + Format.count(receivers.hooksFailed(), "member", "members"));
+        }
+        if (receivers != null && receivers.hooksRunning() > 0) {
+            parts.add("hook not finished on " + Format.count(receivers.hooksRunning(), "member", "members"));
+        }
+        HookLine own = transfer.hook();
+        if (own != null && !own.state().equals("WORKED")) {
+            parts.add(own.state().equals("RUNNING") ? "hook not finished" : "hook failed: " + HookText.of(own));
+        }
+        return String.join("; ", parts);
+    }
+
+    /** A stream that has not ended has a plus behind what has come of it. */
+    static String size(TransferReport transfer) {
+        return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
+    }
+
+    /** How much of the file is where it is to go: at all receivers, or at this one. */
+    private static String done(TransferReport transfer) {
+        if (transfer.growing()) {
+            return "-";
+        }
+        TransferReport.Receivers receivers = transfer.receivers();
+        if (receivers == null) {
+            return Format.share(transfer.verifiedBytes(), transfer.fileBytes());
+        }
+        if (receivers.members() == 0) {
+            return "-";
+        }
+        if (receivers.verified() == receivers.members() || transfer.fileBytes() == 0) {
+            return Format.share(receivers.verified(), receivers.members());
+        }
+        long each = receivers.verifiedBytes() / receivers.members();
+        return Format.share(Math.min(each, transfer.fileBytes() - 1), transfer.fileBytes());
+    }
+
+    private static String verifiedCount(TransferReport transfer) {
+        TransferReport.Receivers receivers = transfer.receivers();
+        return receivers == null ? "" : receivers.verified() + " of " + receivers.members();
+    }
+}

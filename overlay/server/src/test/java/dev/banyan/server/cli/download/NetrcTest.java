@@ -1,0 +1,44 @@
+package dev.banyan.server.cli.download;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.FetchOptions;
+import java.net.URI;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NetrcTest {
+    private final Netrc netrc = Netrc.parse("""
+            \uFEFF# machine commented.test login no password no
+            machine One.test login me password #1 # a comment\r
+            macdef init
+            machine macro.test login no password no
+
+            machine two.test
+            \tpassword "a \\"b\\" machine"
+            \taccount ignored
+            machine one.test login second password no
+            default login anonymous password no
+            """);
+
+    @Test
+    void readsTheFirstEntryOfEachMachineAndNoDefault() {
+        assertThat(netrc.login("one.test")).contains("me:#1");
+        assertThat(netrc.login("TWO.test")).contains(":a \"b\" machine");
+        assertThat(netrc.login("commented.test")).isEmpty();
+        assertThat(netrc.login("macro.test")).isEmpty();
+        assertThat(netrc.login("other.test")).isEmpty();
+    }
+
+    @Test
+    void addsALoginOnlyToARequestWithoutOtherCredentials() {
+        FetchOptions plain = FetchOptions.defaults();
+        FetchOptions token = plain.withHeaders(Map.of("authorization", "Bearer t"));
+        assertThat(netrc.addLogin(URI.create("https://one.test/a"), plain).headers())
+                .containsEntry("Authorization", "Basic bWU6IzE=");
+        assertThat(netrc.addLogin(URI.create("https://one.test/a"), token)).isEqualTo(token);
+        assertThat(netrc.addLogin(URI.create("https://u:p@one.test/a"), plain)).isEqualTo(plain);
+        assertThat(netrc.addLogin(URI.create("https://one.test/a?X-Amz-Signature=s"), plain))
+                .isEqualTo(plain);
+    }
+}
