@@ -113,7 +113,8 @@ public final class SimNode implements SimProcess {
         LivenessSettings liveness = settings.liveness();
         this.links = new SimLinks(shell, liveness, surroundings.calm());
         this.tree = new SimTree(shell, this, builder, links, surroundings.beacons(), surroundings.addresses());
-        this.group = new GroupCore(self, attachment, settings.group(), tree, this::newLive);
+        this.group =
+                new GroupCore(self, attachment, settings.group(), new GroupCore.Host(tree, tree, tree, this::newLive));
         this.transfers = new SimTransfers(shell, group, links, settings, random, surroundings.origin());
     }
 

@@ -4,8 +4,10 @@ import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
+import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachMessage;
@@ -25,7 +27,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The builder and the tree links of a simulated node; carries out what its group asks of them. */
-final class SimTree implements GroupActions, SimLinks.Owner {
+final class SimTree implements GroupActions, TransferActions, StateActions, SimLinks.Owner {
     /** Carries beacons to children over resting links, and on from there. */
     interface Beacons {
         /** The beacon leaves that node for its child now. */

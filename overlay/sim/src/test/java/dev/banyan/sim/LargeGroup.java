@@ -13,8 +13,10 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.state.StateJacksonModule;
 import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
@@ -44,7 +46,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The core of a node that has a whole group below it. Each call of the core is timed, as the processor time of its thread. */
-final class LargeGroup implements GroupActions {
+final class LargeGroup implements GroupActions, TransferActions, StateActions {
     static final int CHILDREN = 8;
 
     private static final Config CONFIG = ConfigFactory.load();
@@ -76,9 +78,12 @@ final class LargeGroup implements GroupActions {
         this.members = members;
         Member self = new Member(SELF, new Rank(0, 2, SELF), CHILDREN, "self:1");
         core = new GroupCore(
-                self, new Attachment(self, SETTINGS.attach(), new SplittableRandom(1)), SETTINGS.group(), this, () -> {
+                self,
+                new Attachment(self, SETTINGS.attach(), new SplittableRandom(1)),
+                SETTINGS.group(),
+                new GroupCore.Host(this, this, this, () -> {
                     throw new AssertionError("nobody uses topics");
-                });
+                }));
     }
 
     private static NodeId id(String name) {

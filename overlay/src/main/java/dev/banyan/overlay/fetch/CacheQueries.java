@@ -1,28 +1,24 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.group.GroupLoop;
-import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.transfers.TransferWiring;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Asks the group for content that some member may keep, and that this node cannot fetch. On the group's event loop. */
 final class CacheQueries {
     private static final int OPEN_MAX = 256;
     /** How long an answer is waited for. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final GroupLoop group;
-    private final GroupTransfers transfers;
+    private final TransferWiring wiring;
     private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
 
-    CacheQueries(GroupLoop group, GroupTransfers transfers) {
-        this.group = group;
-        this.transfers = transfers;
+    CacheQueries(TransferWiring wiring) {
+        this.wiring = wiring;
     }
 
     /** Asks for content. @param answer fails if no member has it */
@@ -32,14 +28,14 @@ final class CacheQueries {
             pass(first, answer);
             return;
         }
-        if (group.isOver() || open.size() >= OPEN_MAX) {
+        if (wiring.group().isOver() || open.size() >= OPEN_MAX) {
             answer.completeExceptionally(new OverlayException("this node cannot ask the group for " + key + " now"));
             return;
         }
         open.put(key, answer);
         // The group has this node fetch it, which it cannot, and asks all members meanwhile whether they keep it.
-        transfers.tell((directory, now) -> directory.want(now, key, true));
-        group.loop().schedule(() -> group.run(() -> giveUp(key, answer)), PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+        wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
+        wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
     }
 
     private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
@@ -54,7 +50,7 @@ final class CacheQueries {
 
     private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
         if (open.remove(key, answer)) {
-            transfers.tell((directory, now) -> directory.unwant(now, key));
+            wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
             answer.completeExceptionally(new OverlayException("no member has " + key));
         }
     }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lost runs when the content turns out to be damaged or missing
  */
-public record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) implements SharedCopy {
+record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) implements SharedCopy {
     /** The content, if it is in the cache and has the length that its digests describe. It counts as used now. Blocking. */
-    public static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
+    static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
         if (store.find(key).isEmpty()) {
             return Optional.empty();
         }

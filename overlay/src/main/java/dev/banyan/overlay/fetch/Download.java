@@ -30,17 +30,22 @@ final class Download {
     }
 
     private final TransferHeader header;
-    private final FetchResources origins;
+    private final FetchResources resources;
     private final OriginDownload download;
     private final Listener listener;
 
     private volatile boolean abandoned;
     private volatile boolean over;
 
-    Download(TransferHeader header, OriginContent content, FetchResources origins, Retries retries, Listener listener) {
+    Download(
+            TransferHeader header,
+            OriginContent content,
+            FetchResources resources,
+            Retries retries,
+            Listener listener) {
         this.header = header;
-        this.origins = origins;
-        this.download = origins.download(content, retries);
+        this.resources = resources;
+        this.download = resources.download(content, retries);
         this.listener = listener;
     }
 
@@ -52,7 +57,7 @@ final class Download {
     /** Starts filling the copy; returns at once. */
     void begin(DownloadWriter copy) {
         heartbeat();
-        origins.blocking().execute(() -> run(copy));
+        resources.blocking().execute(() -> run(copy));
     }
 
     /** Stops the download without reporting a failure. Never blocks. */
@@ -96,7 +101,7 @@ final class Download {
         if (download.isAlive(SILENCE_MAX)) {
             listener.alive();
         }
-        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, origins.blocking())
+        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, resources.blocking())
                 .execute(this::heartbeat);
     }
 }

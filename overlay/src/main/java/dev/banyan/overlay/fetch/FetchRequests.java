@@ -10,7 +10,7 @@ import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
-import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking part of a client's request: checks it at the origin, looks in the cache, and joins the group's transfer. Any thread. */
-final class FetchRequests {
+public final class FetchRequests {
     /** Content can enter and leave the cache between the lookup and the event loop's turn. */
     private static final int LOOKUPS_MAX = 4;
 
@@ -39,29 +39,29 @@ final class FetchRequests {
     }
 
     private final Fetches fetches;
-    private final GroupLoop group;
-    private final FetchResources origins;
+    private final GroupContext group;
+    private final FetchResources resources;
 
-    FetchRequests(Fetches fetches, GroupLoop group, FetchResources origins) {
+    FetchRequests(Fetches fetches, GroupContext group, FetchResources resources) {
         this.fetches = fetches;
         this.group = group;
-        this.origins = origins;
+        this.resources = resources;
     }
 
     /** See {@link dev.banyan.overlay.Group#fetch}. */
-    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         if (options.onlyFromGroup() && options.digest().isPresent()) {
-            return kept(options.digest().get());
+            return cached(options.digest().get());
         }
         return submit(() -> {
-            Origin.Opened checked = origins.origin().check(Origin.request(uri, options));
-            return origins.content(checked, !options.onlyFromGroup(), () -> share(checked.content(), options, null));
+            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
+            return resources.content(checked, !options.onlyFromGroup(), () -> share(checked.content(), options, null));
         });
     }
 
     /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
-    CompletionStage<FetchedContent> kept(String key) {
-        return submit(() -> origins.contentOfGroup(OriginFetch.requireKey(key), () -> inquire(key)));
+    public CompletionStage<FetchedContent> cached(String key) {
+        return submit(() -> resources.contentOfGroup(OriginFetch.requireKey(key), () -> inquire(key)));
     }
 
     /**
@@ -82,14 +82,15 @@ final class FetchRequests {
                             throw new OverlayException(String.valueOf(e.getMessage()), e);
                         }
                     },
-                    origins.blocking());
+                    resources.blocking());
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new OverlayException(GroupLoop.STOPPED, e));
+            return CompletableFuture.failedFuture(new OverlayException(GroupContext.STOPPED, e));
         }
     }
 
     ContentCache store() {
-        return origins.store()
+        return resources
+                .store()
                 .orElseThrow(() -> new OverlayException(
                         "this node has no cache: set banyan.origin.directory or banyan.state-directory"));
     }

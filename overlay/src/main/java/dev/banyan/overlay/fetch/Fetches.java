@@ -1,9 +1,7 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
-import dev.banyan.overlay.bulk.TransferListener;
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
@@ -24,14 +22,14 @@ import dev.banyan.overlay.fetch.core.FetchCore;
 import dev.banyan.overlay.fetch.core.FetchEffect;
 import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.OriginContent;
-import dev.banyan.overlay.group.GroupCommand;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupLoop;
-import dev.banyan.overlay.group.GroupSettings;
-import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.transfers.Announcer;
+import dev.banyan.overlay.transfers.FetchHandler;
+import dev.banyan.overlay.transfers.SendSettings;
+import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -42,55 +40,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The shell of {@link FetchCore}: runs its downloads and transfers. On the group's event loop, except where noted. */
-public final class Fetches {
+public final class Fetches implements FetchHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
 
-    private final GroupLoop group;
-    private final GroupHost host;
-    private final GroupTransfers transfers;
-    private final FetchResources origins;
+    private final TransferWiring wiring;
+    private final GroupContext group;
+    private final FetchResources resources;
     private final FetchCore core;
-    private final CacheQueries inquiries;
+    private final CacheQueries queries;
     private final FetchRequests requests;
     private final Preloads preloads;
     /** By the name of the cache entry; any thread may read it. */
-    private final Map<String, PendingFetch> wanted = new ConcurrentHashMap<>();
+    private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
     private final Map<TransferId, CachedFile> serving = new HashMap<>();
 
-    /** @param orders takes later commands of the application for transfers */
-    public Fetches(GroupLoop group, GroupHost host, GroupTransfers transfers, Consumer<GroupCommand> orders) {
-        this.group = group;
-        this.host = host;
-        this.transfers = transfers;
-        this.origins = host.origins();
-        this.core = new FetchCore(host.self());
-        this.inquiries = new CacheQueries(group, transfers);
-        this.requests = new FetchRequests(this, group, origins);
-        this.preloads = new Preloads(this, group, host, transfers, orders);
+    public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources) {
+        this.wiring = wiring;
+        this.group = wiring.group();
+        this.resources = resources;
+        this.core = new FetchCore(wiring.self());
+        this.queries = new CacheQueries(wiring);
+        this.requests = new FetchRequests(this, group, resources);
+        this.preloads = new Preloads(this, wiring, announcer, resources);
     }
 
     /** Where clients request content. Any thread. */
-    FetchRequests requests() {
+    public FetchRequests requests() {
         return requests;
-    }
-
-    /** See {@link dev.banyan.overlay.Group#fetch}. Any thread. */
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return requests.fetch(uri, options);
-    }
-
-    /** See {@link FetchRequests#kept}. Any thread. */
-    public CompletionStage<FetchedContent> kept(String key) {
-        return requests.kept(key);
     }
 
     /** Where clients preload content. Any thread. */
@@ -111,8 +94,8 @@ public final class Fetches {
             throws SharedCopy.Failure {
         String key = request.key();
         Optional<FetchCore.Rejection> rejection = group.isOver()
-                ? Optional.of(new FetchCore.Rejection(GroupLoop.LEFT, Fallback.NONE))
-                : core.rejection(now(), request);
+                ? Optional.of(new FetchCore.Rejection(GroupContext.LEFT, Fallback.NONE))
+                : core.rejection(wiring.nowNanos(), request);
         if (core.isCached(key) || (rejection.isPresent() && find(key) == null)) {
             store().space().release(key);
         }
@@ -126,31 +109,31 @@ public final class Fetches {
                     rejection.get().fallback(),
                     null);
         }
-        PendingFetch want = Objects.requireNonNullElseGet(
+        PendingFetch pending = Objects.requireNonNullElseGet(
                 find(key), () -> add(key, content.request().name(), request.bytes()));
-        if (want.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
-            want.content = content;
-            want.limit = limit;
+        if (pending.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
+            pending.content = content;
+            pending.limit = limit;
         }
-        want.preload = want.preload == null ? preload : want.preload;
-        apply(core.request(now(), request));
-        return Optional.of(want.growth);
+        pending.preload = pending.preload == null ? preload : pending.preload;
+        apply(core.request(wiring.nowNanos(), request));
+        return Optional.of(pending.copy);
     }
 
     /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
     void inquire(String key, CompletableFuture<Optional<SharedCopy>> answer) {
-        PendingFetch want = find(key);
-        if (want == null) {
-            inquiries.ask(key, answer);
+        PendingFetch pending = find(key);
+        if (pending == null) {
+            queries.ask(key, answer);
         } else {
-            answer.complete(core.isCached(key) ? Optional.empty() : Optional.of(want.growth));
+            answer.complete(core.isCached(key) ? Optional.empty() : Optional.of(pending.copy));
         }
     }
 
     /** Whether a file of the cache is being written or read. Any thread. */
     boolean isInUse(Path file) {
-        PendingFetch want = wanted.get(ContentCache.nameOf(file));
-        return want != null && want.growth.isInUse();
+        PendingFetch pending = pendingByName.get(ContentCache.nameOf(file));
+        return pending != null && pending.copy.isInUse();
     }
 
     /** Complete content has left the cache. Any thread. */
@@ -160,51 +143,48 @@ public final class Fetches {
 
     /** Ends a download of this node for an operator. Any thread. */
     public void cancel(TransferId id, String reason) {
-        group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(now(), header, reason))));
+        group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(wiring.nowNanos(), header, reason))));
     }
 
-    /** This node has left the group. */
+    @Override
     public void close(String reason) {
         apply(core.close(reason));
-        inquiries.close(reason);
+        queries.close(reason);
     }
 
     // ---- the group
 
-    /** Another member is about to download content that this node may have cached. */
-    public void look(String key) {
-        origins.store()
-                .ifPresent(store -> origins.blocking().execute(() -> {
+    @Override
+    public void lookUp(String key) {
+        resources
+                .store()
+                .ifPresent(store -> resources.blocking().execute(() -> {
                     if (store.has(key)) {
                         later(() -> core.foundInCache(key));
                     }
                 }));
     }
 
-    /** This node is to supply the content. */
-    public void fetch(CoordinatorEffect.FetchOrigin effect) {
-        apply(core.granted(effect.key(), effect.grant()));
+    @Override
+    public void granted(String key, long grant) {
+        apply(core.granted(key, grant));
     }
 
-    /** A transfer starts here. Returns where its content goes; null if it is no download, or is not stored. */
-    @Nullable
-    public IncomingCopy growth(TransferHeader header) {
-        if (header.origin().isEmpty()) {
-            return null;
-        }
+    @Override
+    public ContentSink started(TransferHeader header, CompletionStage<Void> closed) {
         apply(core.started(header, whyNotStored(header).isEmpty()));
         if (core.role(header) == FetchCore.Role.PASS_ON) {
-            return null;
+            return ContentSink.NONE;
         }
-        return Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header)).growth;
+        return Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header)).copy;
     }
 
-    /** Runs a transfer after {@link #growth}. */
-    public TransferRunner start(CoordinatorEffect.Start effect, TransferCore transfer, TransferListener listener) {
-        TransferHeader header = effect.header();
+    @Override
+    public TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer) {
+        TransferHeader header = transfer.header();
         CachedFile cached = serving.remove(header.id());
         if (cached != null) {
-            return host.transfers().send(transfer, cached, listener);
+            return TransferRunner.send(runner, transfer, cached);
         }
         FetchCore.Role role = core.role(header);
         if (role == FetchCore.Role.PASS_ON) {
@@ -214,19 +194,22 @@ public final class Fetches {
                     header.fileName(),
                     header.source().name(),
                     reason);
-            return host.transfers().relay(transfer, reason, listener);
+            return TransferRunner.relay(runner, transfer, reason);
         }
-        PendingFetch want = require(FetchCore.keyOf(header));
+        PendingFetch pending = require(FetchCore.keyOf(header));
+        CompletableFuture<Void> closed = wiring.factory().predecessorsClosed(header);
         if (role == FetchCore.Role.DOWNLOAD) {
-            Download download = Objects.requireNonNull(want.download);
-            return host.transfers().fetch(transfer, store().directory(), download::begin, listener);
+            Download download = Objects.requireNonNull(pending.download);
+            return TransferRunner.fetch(runner, transfer, store().directory(), closed, download::begin);
         }
-        want.growth.comesFrom(From.GROUP);
-        return host.transfers().receive(transfer, store().directory(), want.room, listener);
+        pending.copy.comesFrom(From.GROUP);
+        // Without room the transfer starts anyway, and fails if the disk is really full.
+        CompletableFuture<Void> ready = CompletableFuture.allOf(closed, pending.room.exceptionally(failure -> null));
+        return TransferRunner.receive(runner, transfer, store().directory(), Optional.empty(), ready);
     }
 
     private Optional<String> whyNotStored(TransferHeader header) {
-        if (origins.store().isEmpty()) {
+        if (resources.store().isEmpty()) {
             return Optional.of("banyan.origin.directory is not set");
         }
         return store().space().accepts(header.fileBytes())
@@ -234,48 +217,44 @@ public final class Fetches {
                 : Optional.of("it has " + header.fileBytes() + " bytes, more than banyan.origin.limit");
     }
 
-    /** A transfer of this node cannot start. */
+    @Override
     public void refused(TransferId id, String reason) {
         CachedFile cached = serving.remove(id);
         if (cached != null) {
-            host.transfers().abandon(cached);
+            wiring.factory().abandon(cached);
         }
         downloadIn(id).ifPresent(header -> apply(core.downloadRefused(header, reason)));
     }
 
-    /** The state of this node in a transfer of downloaded content has changed. */
+    @Override
     public void stateChanged(TransferHeader header, MemberState state) {
         String key = FetchCore.keyOf(header);
         apply(core.stateChanged(header, state));
         if (core.isCached(key)) {
             store().space().release(key);
-            require(key).growth.named();
+            require(key).copy.named();
         }
     }
 
-    /** A transfer of downloaded content has ended here. */
+    @Override
     public void ended(TransferHeader header, CoordinatorEffect.End end) {
-        apply(core.ended(now(), header, end));
+        apply(core.ended(wiring.nowNanos(), header, end));
     }
 
     /** The header of a new transfer of this node. Any thread. */
-    TransferHeader header(String name, long bytes, RecipientSet takers, OriginFetch fetch) {
-        GroupSettings settings = host.settings();
-        TransferId id = new TransferId(
-                host.self().name(),
-                host.self().incarnation(),
-                host.transferNumbers().incrementAndGet());
+    TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
+        SendSettings settings = wiring.settings();
         int stripes = settings.stripesForSome(bytes, settings.stripes());
         int chunkBytes = TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes));
         return new TransferHeader(
-                id,
-                host.self(),
+                wiring.nextId(),
+                wiring.self(),
                 name,
                 bytes,
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
-                Optional.of(takers),
+                Optional.of(recipients),
                 Optional.of(fetch));
     }
 
@@ -283,25 +262,25 @@ public final class Fetches {
 
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
-        PendingFetch want = add(key, header.fileName(), header.fileBytes());
-        want.room = CompletableFuture.runAsync(
-                () -> requests.reserve(key, want.name, header.fileBytes())
-                        .ifPresent(reason -> LOG.warn("{} is received although {}", want.name, reason)),
-                origins.blocking());
-        return want;
+        PendingFetch pending = add(key, header.fileName(), header.fileBytes());
+        pending.room = CompletableFuture.runAsync(
+                () -> requests.reserve(key, pending.name, header.fileBytes())
+                        .ifPresent(reason -> LOG.warn("{} is received although {}", pending.name, reason)),
+                resources.blocking());
+        return pending;
     }
 
     private PendingFetch add(String key, String name, long bytes) {
-        GrowthNews news = new GrowthNews(key);
-        PendingFetch want = new PendingFetch(name, new IncomingCopy(store(), key, bytes, news));
-        news.want = want;
-        wanted.put(StoredName.of(key), want);
-        inquiries.found(key, want.growth);
-        return want;
+        CopyListener listener = new CopyListener(key);
+        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, listener));
+        listener.pending = pending;
+        pendingByName.put(StoredName.of(key), pending);
+        queries.found(key, pending.copy);
+        return pending;
     }
 
     private @Nullable PendingFetch find(String key) {
-        return wanted.get(StoredName.of(key));
+        return pendingByName.get(StoredName.of(key));
     }
 
     private PendingFetch require(String key) {
@@ -309,19 +288,15 @@ public final class Fetches {
     }
 
     private Optional<TransferHeader> downloadIn(TransferId id) {
-        return wanted.values().stream()
-                .flatMap(want -> Optional.ofNullable(want.download).stream())
+        return pendingByName.values().stream()
+                .flatMap(pending -> Optional.ofNullable(pending.download).stream())
                 .map(Download::header)
                 .filter(header -> header.id().equals(id))
                 .findFirst();
     }
 
     private ContentCache store() {
-        return origins.store().orElseThrow();
-    }
-
-    private long now() {
-        return host.nanoClock().getAsLong();
+        return resources.store().orElseThrow();
     }
 
     private static SharedCopy.Failure failure(
@@ -342,20 +317,20 @@ public final class Fetches {
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
         EffectRunner runner = new EffectRunner(cause);
         effects.forEach(effect -> effect.accept(runner));
-        runner.calls.forEach(transfers::tell);
+        runner.calls.forEach(wiring::tell);
     }
 
     /** Ignores news of content that the core has forgotten, whose key may belong to a new request by now. */
-    private final class GrowthNews implements IncomingCopy.Owner {
+    private final class CopyListener implements IncomingCopy.Owner {
         private final String key;
-        private @Nullable PendingFetch want;
+        private @Nullable PendingFetch pending;
 
-        GrowthNews(String key) {
+        CopyListener(String key) {
             this.key = key;
         }
 
         private void tell(Supplier<List<FetchEffect>> input) {
-            later(() -> Objects.equals(find(key), want) ? input.get() : List.of());
+            later(() -> Objects.equals(find(key), pending) ? input.get() : List.of());
         }
 
         @Override
@@ -370,11 +345,11 @@ public final class Fetches {
 
         @Override
         public void receivedWrongContent(String reason) {
-            tell(() -> core.receivedWrongContent(now(), key, reason));
+            tell(() -> core.receivedWrongContent(wiring.nowNanos(), key, reason));
         }
     }
 
-    private record DownloadNews(Fetches fetches, TransferHeader header) implements Download.Listener {
+    private record DownloadListener(Fetches fetches, TransferHeader header) implements Download.Listener {
         @Override
         public void alive() {
             fetches.later(() -> fetches.core.downloadAlive(header));
@@ -383,8 +358,8 @@ public final class Fetches {
         @Override
         public void failed(DownloadFailure failure, IOException cause) {
             String reason = String.valueOf(cause.getMessage());
-            fetches.group.later(
-                    () -> fetches.apply(fetches.core.downloadFailed(fetches.now(), header, failure, reason), cause));
+            fetches.group.later(() -> fetches.apply(
+                    fetches.core.downloadFailed(fetches.wiring.nowNanos(), header, failure, reason), cause));
         }
     }
 
@@ -403,56 +378,54 @@ public final class Fetches {
 
         @Override
         public void startDownload(FetchEffect.StartDownload effect) {
-            PendingFetch want = require(effect.key());
-            OriginContent content = Objects.requireNonNull(want.content);
-            PendingFetch.Preload preload = effect.preloads() ? want.preload : null;
+            PendingFetch pending = require(effect.key());
+            OriginContent content = Objects.requireNonNull(pending.content);
+            PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
             TransferHeader header = header(
-                    want.name,
+                    pending.name,
                     content.bytes(),
-                    preload == null ? RecipientSet.ALL : preload.takers(),
+                    preload == null ? RecipientSet.ALL : preload.recipients(),
                     new OriginFetch(effect.key(), effect.grant(), preload != null));
-            want.growth.comesFrom(From.ORIGIN);
-            want.download = new Download(
-                    header, content, origins, want.growth.retries(), new DownloadNews(Fetches.this, header));
+            pending.copy.comesFrom(From.ORIGIN);
+            pending.download = new Download(
+                    header, content, resources, pending.copy.retries(), new DownloadListener(Fetches.this, header));
             group.later(() -> {
                 if (core.isDownload(header) && preload != null) {
-                    want.preload = null;
+                    pending.preload = null;
                     preloads.send(null, header, preload);
                 } else if (core.isDownload(header)) {
-                    transfers.tell((directory, now) -> directory.send(now, header, want.limit, Optional.empty()));
+                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty()));
                 }
             });
         }
 
         @Override
         public void stopDownload(FetchEffect.StopDownload effect) {
-            PendingFetch want = require(effect.key());
-            Objects.requireNonNull(want.download).abandon();
-            want.download = null;
+            PendingFetch pending = require(effect.key());
+            Objects.requireNonNull(pending.download).abandon();
+            pending.download = null;
         }
 
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
-            origins.store().ifPresent(store -> origins.blocking().execute(() -> serve(store, effect)));
+            resources.store().ifPresent(store -> resources.blocking().execute(() -> serve(store, effect)));
         }
 
         @Override
         public void fail(FetchEffect.Fail effect) {
-            PendingFetch want = require(effect.key());
-            want.growth.fail(failure(want.name, effect.reason(), effect.fallback(), cause));
+            PendingFetch pending = require(effect.key());
+            pending.copy.fail(failure(pending.name, effect.reason(), effect.fallback(), cause));
         }
 
         @Override
         public void forget(FetchEffect.Forget effect) {
-            wanted.remove(StoredName.of(effect.key()));
+            pendingByName.remove(StoredName.of(effect.key()));
             store().space().release(effect.key());
         }
 
         @Override
         public void wake(FetchEffect.Wake effect) {
-            var unused = group.loop()
-                    .schedule(
-                            () -> group.run(() -> apply(core.tick(now()))), effect.delayNanos(), TimeUnit.NANOSECONDS);
+            group.later(Duration.ofNanos(effect.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
         }
     }
 
@@ -469,12 +442,12 @@ public final class Fetches {
         }
         TransferHeader header =
                 header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
-        boolean taken = group.later(() -> {
+        boolean accepted = group.later(() -> {
             serving.put(header.id(), file);
-            transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
-            transfers.tell((directory, now) -> directory.fetched(now, key));
+            wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
         });
-        if (!taken) {
+        if (!accepted) {
             file.close();
         }
     }

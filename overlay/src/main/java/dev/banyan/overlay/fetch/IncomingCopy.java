@@ -16,7 +16,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Content while transfers write it into the cache, and its readers. Any thread. */
-public final class IncomingCopy implements ContentSink, SharedCopy {
+final class IncomingCopy implements ContentSink, SharedCopy {
     /** Complete content gets its name once it is synced, which takes long for a large file on a slow disk. */
     private static final Duration NAMING_MAX = Duration.ofMinutes(2);
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingFetch {
     final String name;
     /** Any thread. */
-    final IncomingCopy growth;
+    final IncomingCopy copy;
     /** The request that a download uses, with its client's credentials; null if no client allows one. */
     @Nullable
     OriginContent content;
@@ -25,9 +25,9 @@ final class PendingFetch {
     @Nullable
     Download download;
 
-    PendingFetch(String name, IncomingCopy growth) {
+    PendingFetch(String name, IncomingCopy copy) {
         this.name = name;
-        this.growth = growth;
+        this.copy = copy;
     }
 
     /**
@@ -36,5 +36,5 @@ final class PendingFetch {
      * @param limit what each member may send of it, in bits per second; 0 for no limit
      * @param begun completes when the transfer has started
      */
-    record Preload(RecipientSet takers, long limit, CompletableFuture<Transfer> begun) {}
+    record Preload(RecipientSet recipients, long limit, CompletableFuture<Transfer> begun) {}
 }

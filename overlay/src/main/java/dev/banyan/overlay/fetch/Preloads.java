@@ -13,11 +13,11 @@ import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.core.Representation;
-import dev.banyan.overlay.group.GroupCommand;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.OutgoingTransfer;
+import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Brings content from outside the group to members before anybody asks for it there. */
@@ -36,34 +35,30 @@ public final class Preloads {
     private static final int ATTEMPTS_MAX = 2;
 
     private final Fetches fetches;
-    private final GroupLoop group;
-    private final GroupHost host;
-    private final GroupTransfers transfers;
-    private final Consumer<GroupCommand> orders;
-    private final FetchResources origins;
+    private final TransferWiring wiring;
+    private final GroupContext group;
+    private final Announcer announcer;
+    private final FetchResources resources;
     /** What this node brings to other members now, by key; any thread. */
     private final Map<String, Transfer> running = new ConcurrentHashMap<>();
 
-    /** @param orders takes what the application wants of transfers later */
-    public Preloads(
-            Fetches fetches, GroupLoop group, GroupHost host, GroupTransfers transfers, Consumer<GroupCommand> orders) {
+    Preloads(Fetches fetches, TransferWiring wiring, Announcer announcer, FetchResources resources) {
         this.fetches = fetches;
-        this.group = group;
-        this.host = host;
-        this.transfers = transfers;
-        this.orders = orders;
-        this.origins = host.origins();
+        this.wiring = wiring;
+        this.group = wiring.group();
+        this.announcer = announcer;
+        this.resources = resources;
     }
 
     /**
      * Brings content to members: while this node fetches it, or once it is here, if another member fetches it. Any thread.
      *
-     * @param takers who is to have it
+     * @param recipients who is to have it
      * @param limit what each member sends of it, bits per second; 0 for no limit
      * @return completes when it is on its way to them
      */
-    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet takers, long limit) {
-        PendingFetch.Preload preload = new PendingFetch.Preload(takers, limit, new CompletableFuture<>());
+    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
+        PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
         var unused = fetches.requests()
                 .submit(() -> options.onlyFromGroup() && options.digest().isPresent()
                         ? prepare(
@@ -82,7 +77,7 @@ public final class Preloads {
         Retries retries = Retries.upTo(RETRY_AFTER_MAX);
         while (true) {
             try {
-                Origin.Opened checked = origins.origin().check(Origin.request(uri, options));
+                Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
                 checked.body().ifPresent(Origin::close);
                 return checked.content();
             } catch (OriginException e) {
@@ -106,8 +101,8 @@ public final class Preloads {
     private boolean prepare(String key, String name, FetchResult.Sharing sharing, PendingFetch.Preload preload)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
-            if (sharing.join() instanceof IncomingCopy growth) {
-                growth.awaitNamed();
+            if (sharing.join() instanceof IncomingCopy copy) {
+                copy.awaitNamed();
             }
             if (preload.begun().isDone()) {
                 return true;
@@ -142,19 +137,19 @@ public final class Preloads {
         if (before == null || before.completion().toCompletableFuture().isDone()) {
             next.run();
         } else {
-            before.completion().whenCompleteAsync((result, failure) -> afterOthers(key, next), origins.blocking());
+            before.completion().whenCompleteAsync((result, failure) -> afterOthers(key, next), resources.blocking());
         }
     }
 
     private void send(String key, String name, CachedFile file, PendingFetch.Preload preload) {
-        boolean taken = group.later(() -> {
+        boolean accepted = group.later(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
-            send(file, fetches.header(name, file.sizeBytes(), preload.takers(), fetch), preload);
-            transfers.tell((directory, now) -> directory.fetched(now, key));
+            send(file, fetches.header(name, file.sizeBytes(), preload.recipients(), fetch), preload);
+            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
         });
-        if (!taken) {
+        if (!accepted) {
             file.close();
-            preload.begun().completeExceptionally(new OverlayException(GroupLoop.STOPPED));
+            preload.begun().completeExceptionally(new OverlayException(GroupContext.STOPPED));
         }
     }
 
@@ -164,11 +159,11 @@ public final class Preloads {
      * @param file null for one that this node still fetches
      */
     public void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
-        OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), orders);
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         String key = header.origin().orElseThrow().key();
         running.put(key, transfer);
         transfer.completion().whenComplete((result, failure) -> running.remove(key, transfer));
-        transfers.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());
+        announcer.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());
         preload.begun().complete(transfer);
     }
 }

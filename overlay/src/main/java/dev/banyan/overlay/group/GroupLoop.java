@@ -1,26 +1,20 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.LiveFeed;
 import dev.banyan.overlay.group.events.Events;
+import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.link.Alarm;
+import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.live.LiveShell;
 import dev.banyan.overlay.live.StreamsOwner;
-import dev.banyan.overlay.release.Releases;
-import dev.banyan.overlay.state.QuestionDesk;
-import dev.banyan.overlay.state.Tables;
-import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
-import dev.banyan.overlay.transfers.GroupTransfers;
-import dev.banyan.overlay.transfers.PlannerThread;
-import dev.banyan.overlay.transfers.TransferRegistry;
-import dev.banyan.tree.actor.TreeView;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Input;
@@ -29,6 +23,7 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,19 +32,18 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts the {@link GroupCore} of one group at one node. The core, the group's tree links and its streaming actor share one event loop, so
- * nothing here needs a lock. Methods are for that loop, except where noted.
+ * Runs the {@link GroupCore} of one session. The core, the tree links and the streaming actor share one event loop, so nothing here needs a lock.
+ * Methods run on that loop unless noted.
  */
-public final class GroupLoop implements GroupActions, StreamsOwner {
-    /** Hears of the group beyond its links and transfers; on the loop, must not block. */
+final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupActions, StreamsOwner {
+    /** Connects the loop to the session's actors. Called on the loop unless noted; must not block. */
     interface Listener {
         void mail(NodeId to, TreeMessage message);
 
@@ -57,36 +51,18 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
 
         void changed(TreeEvent event);
 
-        /**
-         * A fault of this program ends the group at this node; {@link #over} follows.
-         *
-         * @param cause for people
-         */
+        /** See {@link GroupContext#enqueue}. Any thread. */
+        void enqueue(Runnable command);
+
+        /** An internal error has ended the session; {@link #over} follows. */
         void failed(String cause);
 
-        /** The application wants something of a transfer that it has begun; any thread. */
-        void order(GroupCommand command);
-
-        /** This node has left the tree, or the core has failed; nothing runs here any more. */
+        /** Nothing of the session runs any more. */
         void over();
     }
 
-    /** Something for the core. */
-    @FunctionalInterface
-    public interface Telling {
-        void tell(GroupCore core, long nowNanos);
-    }
-
-    /** What neighbours and the application hear when this node has left. */
-    public static final String LEFT = "this node has left the group";
-    /** What whoever asks for something hears when there is no event loop any more. */
-    public static final String STOPPED = "this node has stopped";
-    /** What neighbours hear after a fault. */
-    private static final String FAILED = "an error interrupted the group at this node";
-    /** What the application hears then, of all that it had begun. */
-    public static final String INTERRUPTED =
-            "an error in this program interrupted the group at this node, which joins it again"
-                    + " by itself; begin this anew";
+    /** Sent to neighbours after an internal error. */
+    private static final String FAILED = "an internal error interrupted the group on this node";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupLoop.class);
 
@@ -94,41 +70,35 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     private final GroupHost host;
     private final EventLoop loop;
     private final Listener listener;
+    private final CompletionStage<String> ended;
     private final GroupCore core;
     private final LiveShell live;
-    private final Tables tables;
-    private final QuestionDesk questions;
     private final TreePorts ports;
-    private final GroupTransfers transfers;
+    private final F features;
+    private final TransferFeature transfers;
     private final Alarm wake;
-    private final ArrayDeque<Telling> tellings = new ArrayDeque<>();
-    private boolean telling;
+    private final ArrayDeque<CoreInput> inputs = new ArrayDeque<>();
+    private boolean processing;
     private boolean leaving;
     private boolean nodeStops;
     private boolean over;
 
-    /**
-     * A group that takes part in nothing yet.
-     *
-     * @param tables hear what becomes of shared values
-     * @param questions hears what this node is asked, and what others answer
-     */
+    /** @param ended see {@link GroupContext#ended} */
     GroupLoop(
             String name,
             GroupHost host,
-            TransferRegistry view,
-            Tables tables,
-            QuestionDesk questions,
-            Releases releases,
-            Listener listener) {
-        this.tables = tables;
-        this.questions = questions;
+            GroupEvents events,
+            GroupFeatures.Factory<F> factory,
+            Listener listener,
+            CompletionStage<String> ended) {
         this.name = name;
         this.host = host;
         this.listener = listener;
+        this.ended = ended;
         this.loop = host.links().nextGroupLoop();
         GroupSettings settings = host.settings();
-        this.transfers = new GroupTransfers(name, this, host, view, releases, listener::order);
+        this.features = factory.create(this, this::sendState);
+        this.transfers = features.transfers();
         this.live = new LiveShell(new LiveShell.Wiring(
                 host.self(),
                 loop,
@@ -137,56 +107,76 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
                 PooledByteBufAllocator.DEFAULT,
                 host.publisherNumbers()::incrementAndGet,
                 host.nanoClock(),
-                effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(view::happened),
+                effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(events::publish),
                 this));
-        this.ports = new TreePorts(
-                name, this, host.links(), new TreeFrames(name, settings.controlBytesMax()), releases.stamps());
+        this.ports =
+                new TreePorts(name, this, host.links(), new TreeFrames(name, settings.controlBytesMax()), transfers);
         SplittableRandom random = new SplittableRandom(host.self().digest() * 31L + name.hashCode());
         this.core = new GroupCore(
                 host.member(),
                 new Attachment(host.member(), settings.attach(), random),
                 host.coreSettings(),
-                this,
-                live::host);
+                new GroupCore.Host(this, transfers, features.state(), live::host));
         this.wake = new Alarm(loop, host.nanoClock(), () -> tell(GroupCore::tick));
     }
 
-    /** Any thread. */
-    public EventLoop loop() {
-        return loop;
+    @Override
+    public String name() {
+        return name;
     }
 
-    /** Any thread. */
-    public LiveShell live() {
-        return live;
+    @Override
+    public GroupHost host() {
+        return host;
     }
 
+    @Override
     public GroupCore core() {
         return core;
     }
 
-    TreePorts ports() {
-        return ports;
+    @Override
+    public CompletionStage<String> ended() {
+        return ended;
     }
 
-    public GroupTransfers transfers() {
-        return transfers;
+    /** Any thread. */
+    F features() {
+        return features;
     }
 
-    TreeView look() {
-        return TreeView.of(core.attachment());
+    /** Any thread. */
+    EventLoop loop() {
+        return loop;
     }
 
-    /** Asks this node's place in the tree. Any thread. */
-    public <T> CompletableFuture<T> askTree(Function<Attachment, T> question) {
-        return ask(answer -> answer.complete(question.apply(core.attachment())));
+    /** Any thread. */
+    LiveShell live() {
+        return live;
     }
 
-    /**
-     * Does something on the loop. Any thread.
-     *
-     * @return false if that has stopped, since the node has then
-     */
+    /** Accepts or refuses a link that a peer has dialled. Any thread. */
+    void offered(OfferedLink offered) {
+        offered.hello().kind().accept(new LinkKind.Visitor<Boolean>() {
+            @Override
+            public Boolean tree(LinkKind.Tree kind) {
+                return later(() -> ports.offered(offered, kind));
+            }
+
+            @Override
+            public Boolean bulk(LinkKind.Bulk kind) {
+                return later(() -> transfers.offered(offered, kind.transferId()));
+            }
+
+            @Override
+            public Boolean repair(LinkKind.Repair kind) {
+                offered.refuse(LinkReason.OTHER, "this version does not support repair links", List.of());
+                return true;
+            }
+        });
+    }
+
+    @Override
     public boolean later(Runnable task) {
         try {
             loop.execute(() -> run(task));
@@ -197,30 +187,35 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         }
     }
 
-    /**
-     * Finds something out on the loop. Any thread.
-     *
-     * @param how completes what it is given, then or later
-     * @return fails with an {@link OverlayException} if the node has stopped, or {@code how} throws
-     */
-    public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> how) {
+    @Override
+    public void later(Duration delay, Runnable task) {
+        var unused = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void enqueue(Runnable command) {
+        listener.enqueue(command);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        boolean taken = later(() -> {
+        boolean accepted = later(() -> {
             try {
-                how.accept(answer);
+                query.accept(answer);
             } catch (RuntimeException e) {
                 answer.completeExceptionally(new OverlayException(INTERRUPTED, e));
                 throw e;
             }
         });
-        if (!taken) {
+        if (!accepted) {
             answer.completeExceptionally(new OverlayException(STOPPED));
         }
         return answer;
     }
 
-    /** Does something that concerns the group; what it throws is a fault of the group. */
-    public void run(Runnable task) {
+    /** Runs a task; an exception fails the session. */
+    void run(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
@@ -228,24 +223,24 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         }
     }
 
-    /** Tells the core, after what it is being told, and carries out what it decides. */
-    public void tell(Telling what) {
+    @Override
+    public void tell(CoreInput input) {
         if (over) {
             return;
         }
-        tellings.add(what);
-        if (telling) {
+        inputs.add(input);
+        if (processing) {
             return;
         }
-        telling = true;
+        processing = true;
         try {
-            for (Telling next = tellings.poll(); next != null && !over; next = tellings.poll()) {
-                next.tell(core, host.nanoClock().getAsLong());
+            for (CoreInput next = inputs.poll(); next != null && !over; next = inputs.poll()) {
+                next.apply(core, host.nanoClock().getAsLong());
             }
         } catch (RuntimeException e) {
             failed(e);
         } finally {
-            telling = false;
+            processing = false;
         }
         settled();
     }
@@ -257,8 +252,8 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         tell(GroupCore::leave);
     }
 
-    /** This node has left the tree: nothing more is told, and nobody is. Transfers end. */
-    void end() {
+    /** Ends the session after this node has left the tree. */
+    private void end() {
         if (!over) {
             over = true;
             finish(() -> live.close(LEFT, false));
@@ -267,7 +262,7 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         }
     }
 
-    /** A fault of this program ends the group here. Unfinished files stay for when the node is back. */
+    /** Ends the session after an internal error. Partial copies stay on disk for the next session. */
     void fail(String cause) {
         if (!over) {
             over = true;
@@ -281,30 +276,31 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         }
     }
 
-    private void finishTransfers(String toNeighbours, String toSenders, boolean keepsFiles) {
-        tellings.clear();
+    private void finishTransfers(String peerReason, String localReason, boolean keepPartial) {
+        inputs.clear();
         wake.cancel();
-        transfers.leave(toNeighbours, toSenders, keepsFiles, listener::over);
+        transfers.close(peerReason, localReason, keepPartial, listener::over);
     }
 
-    /** After a fault any part may be in a state that nobody has thought of; the others end all the same. */
+    /** After an internal error any component may be inconsistent; the others must still be closed. */
     private void finish(Runnable part) {
         try {
             part.run();
         } catch (RuntimeException e) {
-            LOG.error("a part of group {} did not end in order at {}", name, host.self(), e);
+            LOG.error("a component of group {} did not close cleanly on {}", name, host.self(), e);
         }
     }
 
+    @Override
     public boolean isOver() {
         return over;
     }
 
-    /** The node dies: others must not hear of it. */
+    /** Stops without notifying any peer, as if the process had crashed. */
     void cut() {
         over = true;
         wake.cancel();
-        live.close("this node has died", false);
+        live.close("this node has crashed", false);
     }
 
     // ---- live streams
@@ -321,7 +317,7 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
 
     @Override
     public void settled() {
-        if (!over && !telling) {
+        if (!over && !processing) {
             wake.at(core.nextWakeNanos());
         }
     }
@@ -331,16 +327,16 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         later(() -> tell(GroupCore::publishersClosed));
     }
 
-    /** The state is not to be trusted any more, whichever way the input came that showed it. */
+    /** The state may be inconsistent after any unexpected exception, so the session ends. */
     @Override
     public void failed(RuntimeException fault) {
         if (!over) {
-            LOG.error("an error in this program ends group {} at {}", name, host.self(), fault);
-            fail("an error in this program: " + fault);
+            LOG.error("internal error in group {} on {}", name, host.self(), fault);
+            fail("internal error: " + fault);
         }
     }
 
-    // ---- what the core decides
+    // ---- effects of the core
 
     @Override
     public void mail(NodeId to, TreeMessage message) {
@@ -377,48 +373,8 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
         ports.send(link, transfers.traced(message));
     }
 
-    @Override
-    public void send(int link, StateMessage message) {
+    private void sendState(int link, StateMessage message) {
         ports.send(link, message);
-    }
-
-    @Override
-    public void valueChanged(Entry entry, boolean alive) {
-        tables.changed(entry, alive);
-    }
-
-    @Override
-    public void valueForgotten(Entry entry) {
-        tables.forgotten(entry);
-    }
-
-    @Override
-    public void valueRefused(Entry entry) {
-        tables.refused(entry);
-    }
-
-    @Override
-    public void questionAsked(long id, String topic, Value question) {
-        questions.asked(id, topic, question);
-    }
-
-    @Override
-    public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
-        questions.answers(id, answers, last);
-    }
-
-    /** Writes this node's value; see {@link Tables.Writer}. Any thread. */
-    public CompletionStage<Done> put(String table, Optional<Value> value) {
-        long millis = Instant.now().toEpochMilli();
-        return ask(written -> {
-            tell((core, now) -> core.put(now, table, millis, value)
-                    .ifPresentOrElse(
-                            why -> written.completeExceptionally(new OverlayException(
-                                    "the value for table " + table + " of group " + name + " has no room: " + why)),
-                            () -> written.complete(Done.getInstance())));
-            // Nobody is told any more, or the core has failed.
-            written.completeExceptionally(new OverlayException(leaving ? LEFT : INTERRUPTED));
-        });
     }
 
     @Override
@@ -435,69 +391,6 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     }
 
     @Override
-    public void start(CoordinatorEffect.Start effect) {
-        transfers.start(effect, core.newTransfer(effect));
-    }
-
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
-        transfers.refused(effect);
-    }
-
-    @Override
-    public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
-        transfers.openBulkLink(id, peer, dataAddress);
-    }
-
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        transfers.closeBulkLinks(effect);
-    }
-
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
-        PlannerThread.run(
-                effect.job(),
-                fault -> later(() -> {
-                    if (fault == null) {
-                        transfers.tell((directory, now) -> directory.planMade(now, effect.id(), effect.job()));
-                    } else {
-                        failed(fault);
-                    }
-                }));
-    }
-
-    @Override
-    public void planned(CoordinatorEffect.Planned effect) {
-        transfers.planned(effect);
-    }
-
-    @Override
-    public void limited(CoordinatorEffect.Limited effect) {
-        transfers.limited(effect);
-    }
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {
-        transfers.end(effect, core.outcome(effect.id()));
-    }
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        transfers.resultsChanged(effect.id(), core.outcome(effect.id()));
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        transfers.fetches().fetch(effect);
-    }
-
-    @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        transfers.fetches().look(effect.key());
-    }
-
-    @Override
     public void closePublishers() {
         later(live::closePublishers);
     }
@@ -505,7 +398,7 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     @Override
     public void publishersUnheard() {
         LOG.warn(
-                "{} leaves group {} though not all members have what it published within {}"
+                "{} leaves group {} although not all members acknowledged its messages within {}"
                         + " (banyan.live.leave-timeout)",
                 host.self(),
                 name,
@@ -516,7 +409,7 @@ public final class GroupLoop implements GroupActions, StreamsOwner {
     @Override
     public void resultsUnheard(List<TransferId> unanswered) {
         LOG.warn(
-                "{} leaves group {} though the sources of {} may not know how these ended here"
+                "{} leaves group {} although the sources of {} have not acknowledged its results"
                         + " (banyan.bulk.leave-timeout)",
                 host.self(),
                 name,

@@ -1,33 +1,21 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayEvent;
-import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.events.Events;
+import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.survey.LastPlacement;
 import dev.banyan.overlay.group.survey.Survey;
 import dev.banyan.overlay.group.survey.SurveyResponder;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
-import dev.banyan.overlay.link.LinkKind;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.member.MemberLabels;
+import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.LastingRef;
-import dev.banyan.overlay.release.Releases;
-import dev.banyan.overlay.state.QuestionDesk;
-import dev.banyan.overlay.state.Tables;
-import dev.banyan.overlay.transfers.FileSender;
-import dev.banyan.overlay.transfers.TransferRegistry;
 import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
@@ -38,8 +26,6 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
-import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -50,113 +36,88 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /**
- * This node in one group, from joining it until it leaves or a fault of this program ends it: the group's loop and its actors. Until
- * {@link #takePart} what the application begins waits here. Any thread.
+ * One incarnation of this node in one group, from joining until it leaves or an internal error occurs: the event loop, the actors and the features.
+ * Commands wait until {@link #start}. Any thread.
+ *
+ * @param <F> the features
  */
-public final class GroupSession {
-    /** Hears how this life goes; on the group's event loop, must not block. */
-    public interface Owner {
-        /** This node has a place in the tree. */
+public final class GroupSession<F extends GroupFeatures> {
+    /** Receives the session's state changes on the event loop; must not block. */
+    interface Owner {
+        /** This node has a position in the tree. */
         void placed();
 
         /** This node has left the tree. */
         void left();
 
-        /** A fault has ended this life; {@link #over} follows. */
+        /** An internal error has ended the session; {@link #over} follows. */
         void failed(String cause);
 
-        /** Nothing of this life runs any more. */
+        /** Nothing of the session runs any more. */
         void over();
     }
 
     private final String name;
     private final GroupHost host;
     private final ControlChannel control;
-    private final TransferRegistry view;
+    private final GroupEvents events;
     private final Owner owner;
-    private final GroupLoop loop;
+    private final GroupLoop<F> loop;
     private final BuilderCore builder;
-    private final FileSender sender;
     private final LastingRef<TreeBuilder.Command> tree;
     private final LastingRef<GroupCommand> streaming;
-    private final LastPlacement lastPlace = new LastPlacement();
+    private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
-    /** Whether this life has taken part, or never will. */
+    /** Whether the session has started, or never will. */
     private final AtomicBoolean decided = new AtomicBoolean();
 
     private volatile List<NodeId> known = List.of();
     private volatile ControlSystem system;
     private volatile boolean cut;
     private volatile boolean hasActors;
-    /** The node's ActorSystem is being replaced. */
-    private volatile boolean held;
+    /** Whether the node's ActorSystem is being replaced. */
+    private volatile boolean suspended;
 
     private volatile boolean left;
     private volatile boolean failed;
 
-    /**
-     * A life that takes no part yet.
-     *
-     * @param system carries the node now
-     */
-    public GroupSession(
-            String name,
-            GroupHost host,
-            ControlChannel control,
-            TransferRegistry view,
-            Tables tables,
-            QuestionDesk questions,
-            Releases releases,
-            ControlSystem system,
-            Owner owner) {
-        this.name = name;
+    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, ControlSystem system, Owner owner) {
+        this.name = wiring.name();
         this.host = host;
-        this.control = control;
-        this.view = view;
+        this.control = wiring.control();
+        this.events = wiring.events();
         this.system = system;
         this.owner = owner;
         GroupSettings settings = host.settings();
-        this.loop = new GroupLoop(name, host, view, tables, questions, releases, new FromLoop());
         this.tree = new LastingRef<>("tree builder of group " + name, settings.rebuildMail());
         this.streaming = new LastingRef<>("streaming actor of group " + name, settings.rebuildMail());
+        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new FromLoop(), ended);
         RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
         this.builder = new BuilderCore(
                 settings.builder().protocol(), settings.builder().create(host.member(), random));
-        this.sender = new FileSender(
-                name,
-                host,
-                streaming::tell,
-                () -> known.size() - 1,
-                new MemberLabels(tables),
-                view.traces(),
-                releases.stamps(),
-                ended);
     }
 
-    /** Whether it is to {@link #takePart} now; false if it has ended before its turn. Call once. */
-    public boolean mayTakePart() {
+    /** Whether to call {@link #start}; false if the session ended before it could start. Call once. */
+    boolean mayStart() {
         return !cut && decided.compareAndSet(false, true);
     }
 
-    /** From here on the node looks for its place in the group's tree. */
-    public void takePart(ControlSystem in) {
+    /** Starts looking for a position in the tree. */
+    void start(ControlSystem in) {
         run(in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
     }
 
-    /** Starts the actors of this group in an ActorSystem, the first one of this life or one that replaces another. */
+    /** Starts the actors, for the first time or in a replacement ActorSystem. */
     private void run(ControlSystem in, Optional<Duration> settle) {
         system = in;
-        held = false;
+        suspended = false;
         hasActors = true;
         control.sendBy(in);
         ActorRef<TreeBuilder.Command> treeActor = in.spawn(
@@ -164,47 +125,48 @@ public final class GroupSession {
                         new TreeBuilder.Wiring(host.self(), builder, control, new FromBuilder(), host.nanoClock())),
                 GroupAddress.actorName(name, host.self()));
         streaming.deliverTo(in.spawn(
-                StreamingActor.create(loop, treeActor, () -> held),
+                StreamingActor.create(loop, treeActor, () -> suspended),
                 "streaming." + name,
                 LoopDispatcher.of(in.system(), loop.loop())));
         tree.deliverTo(treeActor);
         in.spawn(
-                GroupContacts.create(new GroupContacts.Wiring(name, host.self(), treeActor, settle, this::knows)),
+                GroupContacts.create(
+                        new GroupContacts.Wiring(name, host.self(), treeActor, settle, this::contactsChanged)),
                 GroupAddress.contactsName(name));
         in.spawn(
                 SurveyResponder.create(
                         host.self(),
                         treeActor,
-                        this::look,
-                        lastPlace,
+                        this::view,
+                        lastPlacement,
                         host.links().counters()),
                 GroupAddress.describerName(name, host.self()));
     }
 
-    private void knows(List<NodeId> contacts) {
+    private void contactsChanged(List<NodeId> contacts) {
         known = contacts;
         streaming.tell(new GroupCommand.ContactsChanged(contacts));
     }
 
-    /** See {@link dev.banyan.overlay.member.GroupMember#suspend}. */
-    public CompletionStage<Done> suspend() {
+    /** See {@link GroupLifecycle#suspend}. */
+    CompletionStage<Done> suspend() {
         if (!hasActors || failed) {
             return CompletableFuture.completedStage(Done.getInstance());
         }
-        Duration atMost = ControlSystem.ASK_TIMEOUT;
+        Duration timeout = ControlSystem.ASK_TIMEOUT;
         Scheduler scheduler = system.scheduler();
-        // Before the actors are asked: whatever happens to them from now on, the group goes on.
-        held = true;
+        // Set first, so that the session survives however its actors stop.
+        suspended = true;
         ActorRef<GroupCommand> streamingActor = streaming.hold();
         ActorRef<TreeBuilder.Command> treeActor = tree.hold();
-        return AskPattern.<GroupCommand, Done>ask(streamingActor, GroupCommand.HandOver::new, atMost, scheduler)
-                .thenCompose(done -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, atMost, scheduler));
+        return AskPattern.<GroupCommand, Done>ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler)
+                .thenCompose(done -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
     }
 
-    /** See {@link dev.banyan.overlay.member.GroupMember#resume}. */
-    public void resume(ControlSystem next) {
+    /** See {@link GroupLifecycle#resume}. */
+    void resume(ControlSystem next) {
         system = next;
-        if (cut || failed || !held || ended.isDone()) {
+        if (cut || failed || !suspended || ended.isDone()) {
             return;
         }
         boolean knewOthers = known.stream().anyMatch(node -> !node.equals(host.self()));
@@ -212,7 +174,6 @@ public final class GroupSession {
         tree.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
-    /** What the group's loop tells; on the loop. */
     private final class FromLoop implements GroupLoop.Listener {
         @Override
         public void mail(NodeId to, TreeMessage message) {
@@ -220,8 +181,8 @@ public final class GroupSession {
         }
 
         @Override
-        public void order(GroupCommand command) {
-            streaming.tell(command);
+        public void enqueue(Runnable command) {
+            streaming.tell(new GroupCommand.Run(command));
         }
 
         @Override
@@ -235,14 +196,14 @@ public final class GroupSession {
                 return;
             }
             host.treeListener().accept(name, event);
-            Events.of(event, Instant.now()).ifPresent(told -> {
-                lastPlace.happened(told);
-                view.happened(told);
+            Events.of(event, Instant.now()).ifPresent(published -> {
+                lastPlacement.happened(published);
+                events.publish(published);
             });
-            boolean hasPlace = event instanceof TreeEvent.ParentChanged
+            boolean hasPosition = event instanceof TreeEvent.ParentChanged
                     || (event instanceof TreeEvent.RootChanged root
                             && root.root().equals(host.self()));
-            if (hasPlace) {
+            if (hasPosition) {
                 owner.placed();
             } else if (event instanceof TreeEvent.Left) {
                 left = true;
@@ -250,7 +211,7 @@ public final class GroupSession {
             }
         }
 
-        /** The actors stop at once: whatever a slow disk still has to do, the others must not take this life for a member. */
+        /** The actors stop without waiting for a slow disk, so that other members stop counting this incarnation. */
         @Override
         public void failed(String cause) {
             failed = true;
@@ -274,7 +235,7 @@ public final class GroupSession {
         }
     }
 
-    /** What the tree builder finds out; on its thread. */
+    /** Called on the tree builder's thread. */
     private final class FromBuilder implements BuilderListener {
         @Override
         public void candidates(List<Candidate> nearestFirst) {
@@ -292,44 +253,42 @@ public final class GroupSession {
         }
     }
 
-    /** Whether it takes part, and no fault has ended it. */
-    public boolean works() {
+    /** Whether the session has started and has not failed. */
+    boolean isHealthy() {
         return hasActors && !failed;
     }
 
-    public GroupLoop loop() {
+    /** Fails the session because of an exception outside its event loop. */
+    void fail(RuntimeException cause) {
+        loop.later(() -> loop.failed(cause));
+    }
+
+    /** The access of features to the session. */
+    public GroupContext context() {
         return loop;
     }
 
-    public void tell(GroupCommand command) {
-        streaming.tell(command);
+    public F features() {
+        return loop.features();
     }
 
-    /** A peer has dialled a link for this group. */
+    /** The message streams on the session's tree links. */
+    public LiveStreams streams() {
+        return loop.live();
+    }
+
+    /** The ActorSystem that the session runs in now. */
+    public ControlSystem system() {
+        return system;
+    }
+
+    /** Accepts or refuses a link that a peer has dialled for this group. */
     public void offered(OfferedLink offered) {
-        offered.hello().kind().accept(new LinkKind.Visitor<Boolean>() {
-            @Override
-            public Boolean tree(LinkKind.Tree kind) {
-                loop.later(() -> loop.ports().offered(offered, kind));
-                return true;
-            }
-
-            @Override
-            public Boolean bulk(LinkKind.Bulk kind) {
-                loop.later(() -> loop.transfers().offered(offered, kind.transferId()));
-                return true;
-            }
-
-            @Override
-            public Boolean repair(LinkKind.Repair kind) {
-                offered.refuse(LinkReason.OTHER, "repair links are not served by this version", List.of());
-                return true;
-            }
-        });
+        loop.offered(offered);
     }
 
-    /** Falls silent at once, as a process that dies does. */
-    public void cut() {
+    /** Stops without notifying any peer, as if the process had crashed. */
+    void cut() {
         cut = true;
         tree.close();
         streaming.close();
@@ -337,7 +296,7 @@ public final class GroupSession {
     }
 
     /** Leaves; {@link Owner#over} follows. */
-    public void leave(boolean nodeStops) {
+    void leave(boolean nodeStops) {
         if (decided.compareAndSet(false, true)) {
             loop.later(() -> loop.changed(new TreeEvent.Left()));
         } else {
@@ -345,80 +304,50 @@ public final class GroupSession {
         }
     }
 
-    /** What the application waits for ends here, if the group has not ended it. */
-    public void abandon() {
-        ended.complete(failed ? GroupLoop.INTERRUPTED : GroupLoop.LEFT + "; join it again");
+    /** Fails the requests that are still pending. */
+    void abandon() {
+        ended.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
     }
 
-    public Transfer send(Path file, SendOptions options) {
-        return sender.send(file, options);
-    }
-
-    public Transfer send(Path file, String name, SendOptions options) {
-        return sender.send(file, name, options);
-    }
-
-    public FileSender sender() {
-        return sender;
-    }
-
-    public GroupHost host() {
-        return host;
-    }
-
-    /** @param begun told when the transfer of the stream has begun */
-    public CompletionStage<Transfer> send(
-            String fileName, Source<ByteString, ?> content, SendOptions options, Consumer<Transfer> begun) {
-        return sender.send(fileName, content, options, system, begun);
-    }
-
-    public void cancelFetch(TransferId id, String reason) {
-        loop.transfers().fetches().cancel(id, reason);
-    }
-
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return loop.transfers().fetches().fetch(uri, options);
-    }
-
-    public CompletionStage<FetchedContent> kept(String key) {
-        return loop.transfers().fetches().kept(key).thenApply(content -> content);
-    }
-
-    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
-        RecipientSet takers = sender.takers(uri.getPath(), to);
-        return loop.transfers().fetches().preloads().preload(uri, options, takers, to.limitBitsPerSecond());
-    }
-
-    /** This node's place in the tree, as the group sees it. */
-    CompletableFuture<TreeView> look() {
-        return loop.<TreeView>ask(answer -> answer.complete(loop.look()))
+    private CompletableFuture<TreeView> view() {
+        return loop.<TreeView>ask(
+                        answer -> answer.complete(TreeView.of(loop.core().attachment())))
                 .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** See {@link dev.banyan.overlay.Group#tree}. */
     public CompletionStage<TreeSnapshot> tree() {
-        return look().thenApply(place -> TreeSnapshots.of(name, host.self(), place));
+        return view().thenApply(view -> TreeSnapshots.of(name, host.self(), view));
     }
 
+    /** See {@link dev.banyan.overlay.Group#survey}. */
     public CompletionStage<TreeSurvey> survey() {
-        return look().thenCompose(place -> Survey.start(system, name, place.root(), known(), host.settings()));
+        GroupSettings settings = host.settings();
+        return view().thenCompose(view ->
+                Survey.start(system, name, view.root(), known(), settings.surveyLimit(), settings.surveyTimeout()));
     }
 
-    /** As {@link dev.banyan.overlay.member.GroupMember#why}. */
+    /**
+     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if it never had a position, and fails
+     * with an {@link dev.banyan.overlay.OverlayException} on a timeout.
+     *
+     * @return empty if no member of that name is known
+     */
     public Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
         return known().stream()
                 .filter(node -> node.name().equals(member))
                 .max(Comparator.comparingLong(NodeId::incarnation))
-                .map(node -> Survey.explain(system, name, node, host.settings()));
+                .map(node -> Survey.explain(system, name, node, host.settings().surveyTimeout()));
     }
 
-    /** All that are known, this node included. */
+    /** The members according to the membership service, including this node. */
     public List<NodeId> known() {
         return known.isEmpty() ? List.of(host.self()) : known;
     }
 
-    /** How many members the root counts, which alone knows all: those that get what is sent now. */
-    public CompletionStage<Integer> members() {
-        return look().thenCompose(place -> place.root()
+    /** The number of members in the tree, which only the root contactsChanged: those that a transfer would reach now. */
+    public CompletionStage<Integer> memberCount() {
+        return view().thenCompose(view -> view.root()
                 .map(root -> Survey.membersBelow(system, name, root))
                 .orElse(CompletableFuture.completedStage(0)));
     }

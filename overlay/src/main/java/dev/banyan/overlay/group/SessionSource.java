@@ -4,16 +4,16 @@ import dev.banyan.overlay.membership.ControlSystem;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** What a node does for a group that a fault of this program has ended there, so that the node joins it again. */
+/** The node's support for rejoining a group after an internal error. */
 public interface SessionSource {
     /**
-     * What the node lends to its next life in the group. The others take the former life for over. May write to the disk; only within
-     * {@link #later}.
+     * The host of the next session. It has a new incarnation, so other members discard the previous one. May write to disk; call it only from a
+     * task of {@link #later}.
      *
-     * @throws dev.banyan.overlay.OverlayException if the node cannot have another life now
+     * @throws dev.banyan.overlay.OverlayException if no new incarnation can be recorded now
      */
     GroupHost next();
 
-    /** Does something after that time, on a thread that may wait; never if the node stops before. Any thread. */
-    void later(Duration wait, Consumer<ControlSystem> task);
+    /** Runs a task after a delay, on a thread that may block, unless the node stops first. Any thread. */
+    void later(Duration delay, Consumer<ControlSystem> task);
 }

@@ -13,31 +13,30 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The streaming actor of one group at one node: takes the requests of the application and of the tree builder to the group. It runs on the
- * event loop of the group's links ({@link LoopDispatcher}). When it ends without having handed over, that is a fault of the group.
+ * Passes the commands of the application and of the tree builder to a {@link GroupLoop}, on whose event loop it runs ({@link LoopDispatcher}).
+ * The session fails if this actor or the tree builder stops while the session is not suspended.
  */
 final class StreamingActor extends AbstractBehavior<GroupCommand> {
-    private final GroupLoop group;
-    private final BooleanSupplier held;
+    private final GroupLoop<?> group;
+    private final BooleanSupplier suspended;
 
     private StreamingActor(
             ActorContext<GroupCommand> context,
-            GroupLoop group,
+            GroupLoop<?> group,
             ActorRef<TreeBuilder.Command> builder,
-            BooleanSupplier held) {
+            BooleanSupplier suspended) {
         super(context);
         this.group = group;
-        this.held = held;
+        this.suspended = suspended;
         context.watch(builder);
     }
 
     /**
-     * The only way to start it.
-     *
-     * @param held whether the node's ActorSystem is being replaced, so that the end of an actor is not the end of the group
+     * @param suspended whether the node's ActorSystem is being replaced, so that actors are expected to stop
      */
-    static Behavior<GroupCommand> create(GroupLoop group, ActorRef<TreeBuilder.Command> builder, BooleanSupplier held) {
-        return Behaviors.setup(context -> new StreamingActor(context, group, builder, held));
+    static Behavior<GroupCommand> create(
+            GroupLoop<?> group, ActorRef<TreeBuilder.Command> builder, BooleanSupplier suspended) {
+        return Behaviors.setup(context -> new StreamingActor(context, group, builder, suspended));
     }
 
     @Override
@@ -52,11 +51,8 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                 .onMessage(
                         GroupCommand.MailReceived.class,
                         m -> tell((core, now) -> core.mail(now, m.from(), m.message())))
-                .onMessage(GroupCommand.ChangeTransfers.class, m -> tell((core, now) -> core.transfer(now, m.how())))
                 .onMessage(GroupCommand.Happened.class, m -> then(() -> group.changed(m.event())))
-                .onMessage(
-                        GroupCommand.SendFile.class,
-                        m -> then(() -> group.transfers().send(m.file(), m.content(), m.limitBitsPerSecond())))
+                .onMessage(GroupCommand.Run.class, m -> then(m.command()))
                 .onMessage(GroupCommand.Leave.class, m -> then(() -> group.leave(m.nodeStops())))
                 .onMessage(GroupCommand.HandOver.class, this::onHandOver)
                 .onMessage(GroupCommand.Stop.class, m -> Behaviors.stopped())
@@ -65,13 +61,13 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                 .build();
     }
 
-    private Behavior<GroupCommand> tell(GroupLoop.Telling what) {
-        group.tell(what);
+    private Behavior<GroupCommand> tell(GroupContext.CoreInput input) {
+        group.tell(input);
         return this;
     }
 
-    private Behavior<GroupCommand> then(Runnable what) {
-        group.run(what);
+    private Behavior<GroupCommand> then(Runnable task) {
+        group.run(task);
         return this;
     }
 
@@ -80,17 +76,16 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         return Behaviors.stopped();
     }
 
-    /** Without its builder the node would never learn of a better place. */
     private Behavior<GroupCommand> onBuilderGone() {
-        if (!held.getAsBoolean()) {
-            group.fail("its tree builder has stopped, see the log");
+        if (!suspended.getAsBoolean()) {
+            group.fail("the tree builder stopped; see the log");
         }
         return this;
     }
 
     private Behavior<GroupCommand> onPostStop() {
-        if (!held.getAsBoolean()) {
-            group.fail("its streaming actor has stopped, see the log");
+        if (!suspended.getAsBoolean()) {
+            group.fail("the streaming actor stopped; see the log");
         }
         return this;
     }

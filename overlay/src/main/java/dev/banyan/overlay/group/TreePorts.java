@@ -8,7 +8,6 @@ import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.live.LiveShell;
-import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
@@ -27,25 +26,25 @@ import java.util.Set;
 /** The tree links of one group at one node, under the numbers that its core gives them. On the group's event loop only. */
 final class TreePorts {
     private final String name;
-    private final GroupLoop group;
+    private final GroupLoop<?> group;
     private final LinkService service;
     private final TreeFrames frames;
     private final Map<Integer, TreePort> ports = new HashMap<>();
     private final WideFrames wide = new WideFrames();
     private final Map<NodeId, OfferedLink> offers = new HashMap<>();
-    private final ReleaseStamps stamps;
+    private final TransferFeature transfers;
     /** Links over which the neighbour has announced all that is on offer. */
     private final Set<Integer> caughtUp = new HashSet<>();
 
-    TreePorts(String name, GroupLoop group, LinkService service, TreeFrames frames, ReleaseStamps stamps) {
-        this.stamps = stamps;
+    TreePorts(String name, GroupLoop<?> group, LinkService service, TreeFrames frames, TransferFeature transfers) {
+        this.transfers = transfers;
         this.name = name;
         this.group = group;
         this.service = service;
         this.frames = frames;
     }
 
-    GroupLoop group() {
+    GroupLoop<?> group() {
         return group;
     }
 
@@ -166,7 +165,7 @@ final class TreePorts {
     private void forget(int number) {
         live().linkClosed(number);
         if (caughtUp.remove(number)) {
-            stamps.knowsOffers(!caughtUp.isEmpty());
+            transfers.offersKnown(!caughtUp.isEmpty());
         }
     }
 
@@ -203,7 +202,7 @@ final class TreePorts {
             } else if (type == TreeFrames.TRANSFER_MESSAGE) {
                 TransferMessage message = frames.transferMessage(bytes);
                 if (message instanceof TransferMessage.Announce announce) {
-                    stamps.observe(announce.header().stamp().millis());
+                    transfers.announced(announce.header());
                 }
                 group.tell((core, now) -> core.received(now, number, message));
                 return true;
@@ -212,7 +211,7 @@ final class TreePorts {
                 // On a new link, a neighbour announces its transfers before it sends its first state message.
                 if (ports.containsKey(number)) {
                     caughtUp.add(number);
-                    stamps.knowsOffers(true);
+                    transfers.offersKnown(true);
                 }
                 group.tell((core, now) -> core.received(now, number, message));
                 return true;

@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.latency.Coordinate;
@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -28,13 +29,13 @@ final class RoundTrips {
     private static final Duration AT_MOST = Duration.ofSeconds(1);
 
     private final Questions<String, Coordinate> coordinates;
-    private final Supplier<GroupLoop> loop;
+    private final Supplier<GroupContext> group;
 
-    /** @param loop of the present life of the group at this node */
-    RoundTrips(QuestionDesk desk, Supplier<GroupLoop> loop) {
+    /** @param group the current session */
+    RoundTrips(QuestionDesk desk, Supplier<GroupContext> group) {
         this.coordinates = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
-        this.loop = loop;
-        coordinates.answerLater(question -> loop.get().askTree(Attachment::coordinate));
+        this.group = group;
+        coordinates.answerLater(question -> askTree(Attachment::coordinate));
     }
 
     /**
@@ -44,12 +45,15 @@ final class RoundTrips {
      */
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
-            return coordinates
-                    .ask("", AT_MOST)
-                    .thenCompose(answers -> loop.get().askTree(tree -> to(members, answers, tree)));
+            return coordinates.ask("", AT_MOST).thenCompose(answers -> askTree(tree -> to(members, answers, tree)));
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
+    }
+
+    private <T> CompletableFuture<T> askTree(Function<Attachment, T> query) {
+        GroupContext current = group.get();
+        return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }
 
     private static SortedMap<String, RoundTrip> to(

@@ -312,7 +312,7 @@ public final class ControlPlane {
         }
 
         private void tellGroups(OverlayEvent event) {
-            groups.forEach(group -> group.happened(event));
+            groups.forEach(group -> group.eventLog().publish(event));
         }
 
         private void rebuild(String cause) {
@@ -333,7 +333,7 @@ public final class ControlPlane {
             tellGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
             int port = boundPort();
             List<GroupMember> moving =
-                    groups.stream().filter(group -> !group.isLeft()).toList();
+                    groups.stream().filter(group -> !group.lifecycle().isLeft()).toList();
             suspend(moving);
             while (!stop(current, settings.closeTimeout())) {
                 LOG.warn("node {}: waiting for the end of its former actors", settings.name());
@@ -347,7 +347,7 @@ public final class ControlPlane {
         private void resume(ControlSystem system, List<GroupMember> moving) {
             current = system;
             watch();
-            moving.forEach(group -> group.resume(system));
+            moving.forEach(group -> group.lifecycle().resume(system));
             synchronized (followers) {
                 followers.forEach(follower -> follower.accept(system.system()));
             }
@@ -359,7 +359,7 @@ public final class ControlPlane {
             suspended.add(AskPattern.<Membership.Command, Done>ask(
                             watcher, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
                     .toCompletableFuture());
-            moving.forEach(group -> suspended.add(group.suspend().toCompletableFuture()));
+            moving.forEach(group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
             for (CompletableFuture<Done> one : suspended) {
                 if (!await(one, ControlSystem.ASK_TIMEOUT.multipliedBy(2))) {
                     LOG.error(

@@ -42,7 +42,7 @@ public final class NodeDirectories {
         Optional<Directory> receive = settings.group()
                 .receiveDirectory()
                 .map(path -> new Directory(banyan.section("bulk"), "receive-directory", path, false));
-        Optional<Directory> spool = settings.group()
+        Optional<Directory> spool = settings.send()
                 .spool()
                 .directory()
                 .map(path -> new Directory(banyan.section("bulk").section("spool"), "directory", path, true));

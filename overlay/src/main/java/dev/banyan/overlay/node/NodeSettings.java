@@ -14,6 +14,7 @@ import dev.banyan.overlay.link.PlacedNetwork;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.core.MembershipSettings;
 import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ public record NodeSettings(
         LinkSettings link,
         MembershipSettings membership,
         GroupSettings group,
+        SendSettings send,
         BulkSettings bulk,
         TransferSettings transfer,
         DiskPoolSettings disk,
@@ -67,6 +69,7 @@ public record NodeSettings(
     /** Reads {@code banyan}. */
     public static NodeSettings from(Section banyan) {
         Section bulk = banyan.section("bulk");
+        GroupSettings group = GroupSettings.from(banyan);
         NodeSettings settings = new NodeSettings(
                 nodeName(banyan),
                 name(banyan, "cluster"),
@@ -84,7 +87,8 @@ public record NodeSettings(
                 banyan.durationBetween(LOCAL_PAUSE_MIN, LOCAL_PAUSE_MAX, "local-pause", Duration.ofMillis(250)),
                 LinkSettings.from(banyan.section("link")),
                 MembershipSettings.from(banyan.section("membership")),
-                GroupSettings.from(banyan),
+                group,
+                SendSettings.from(bulk, group.fanOut()),
                 BulkSettings.from(bulk),
                 TransferSettings.from(bulk),
                 DiskPoolSettings.from(bulk.section("disk")),

@@ -8,10 +8,8 @@ import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TransferTracer;
-import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
@@ -26,6 +24,7 @@ import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.link.Pacer;
 import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.member.NodeServices;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
@@ -85,6 +84,7 @@ public final class OverlayNode implements Overlay {
     private final DiskPool disk;
     private final ScheduledExecutorService timer;
     private final TransferFactory transfers;
+    private final NodeServices services;
     private final Hooks hooks;
     private final FetchResources origins;
     private final Pacer sourceLimit;
@@ -92,7 +92,6 @@ public final class OverlayNode implements Overlay {
     /** Null while nobody traces; under the lock of this object. */
     private @Nullable TransferTracer tracer;
 
-    private final AtomicLong transferNumbers = new AtomicLong();
     private final AtomicInteger publisherNumbers = new AtomicInteger();
     private final ConcurrentHashMap<String, GroupMember> groups = new ConcurrentHashMap<>();
     private final StatusReporter report = new StatusReporter(this, groups.values());
@@ -148,18 +147,16 @@ public final class OverlayNode implements Overlay {
                 settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
                 settings.name(),
                 directories::hookSucceeded);
-        this.transfers = new TransferFactory(
-                links,
-                disk,
-                new HotBudget(settings.bulk().hotBytes()),
-                settings.bulk(),
-                settings.transfer(),
-                sourceLimit,
-                new PartialCopyCleaner(settings.bulk().resumeKeep(), InstantSource.system()),
+        this.transfers = new TransferFactory(links, disk, settings.bulk(), sourceLimit, clock);
+        this.services = new NodeServices(
+                transfers,
+                settings.send(),
+                new AtomicLong(),
                 directories,
                 new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
-                ConcurrentHashMap.newKeySet(),
-                clock);
+                hooks,
+                disk,
+                origins);
     }
 
     /**
@@ -253,7 +250,7 @@ public final class OverlayNode implements Overlay {
                     self + " is not in group '" + offered.hello().group() + "'; join it there first",
                     List.of());
         } else {
-            group.offered(offered);
+            group.lifecycle().session().offered(offered);
         }
     }
 
@@ -359,7 +356,7 @@ public final class OverlayNode implements Overlay {
 
     private synchronized void tellTracer(GroupMember member) {
         if (tracer != null) {
-            member.traceBy(tracer);
+            member.history().traceWith(tracer);
         }
     }
 
@@ -371,7 +368,7 @@ public final class OverlayNode implements Overlay {
     @Override
     public synchronized void trace(TransferTracer how) {
         tracer = how;
-        groups.values().forEach(member -> member.traceBy(how));
+        groups.values().forEach(member -> member.history().traceWith(how));
     }
 
     @Override
@@ -392,7 +389,9 @@ public final class OverlayNode implements Overlay {
     @Override
     public CompletionStage<Group> join(String group) {
         GroupMember member = member(group);
-        return member.isLeftByApplication() ? member.stopped().thenCompose(done -> join(group)) : member.joined();
+        return member.lifecycle().isLeftByApplication()
+                ? member.lifecycle().stopped().thenCompose(done -> join(group))
+                : member.joined();
     }
 
     /** Joins a group, and does not wait for a place in its tree. */
@@ -407,7 +406,7 @@ public final class OverlayNode implements Overlay {
         // Known to the control plane at once, so that a replacement takes the group along.
         GroupMember member = control.start(system -> groups.compute(
                 group,
-                (name, known) -> known == null || known.isStopped()
+                (name, known) -> known == null || known.lifecycle().isStopped()
                         ? newMember(name, known != null || hasLeftGroups, system)
                         : known));
         tellLimits(List.of(member));
@@ -423,8 +422,8 @@ public final class OverlayNode implements Overlay {
         ControlChannel channel = new ControlChannel(
                 group, to -> settings.emulation().oneWayNanos(self.name(), to.name()), timer, KNOWN_PEERS_MAX);
         Lives lives = new Lives(group);
-        GroupMember member = GroupMember.join(group, lives.begin(again), lives, channel, system);
-        member.stopped().thenRun(() -> {
+        GroupMember member = GroupMember.join(group, lives.begin(again), services, lives, channel, system);
+        member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
             links.left(lives.present, group);
             groups.remove(group, member);
@@ -450,12 +449,9 @@ public final class OverlayNode implements Overlay {
                     present,
                     dataAddress(),
                     links,
-                    transfers,
-                    origins,
                     settings.group(),
-                    transferNumbers,
+                    settings.transfer(),
                     publisherNumbers,
-                    hooks,
                     control::treeChanged,
                     !again
                             && settings.seeds().isEmpty()
@@ -496,12 +492,12 @@ public final class OverlayNode implements Overlay {
         await(
                 "leave its groups",
                 CompletableFuture.allOf(groups.values().stream()
-                        .map(group -> group.stop().toCompletableFuture())
+                        .map(group -> group.lifecycle().stop().toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)),
                 settings.group().longestLeave().plus(settings.closeTimeout()));
         // What has not ended by itself: files are kept for the next life.
         await("give back what its transfers held", transfers.abandonAll(), ABANDON_TIME);
-        groups.values().forEach(GroupMember::abandon);
+        groups.values().forEach(group -> group.lifecycle().abandon());
         links.close();
         await("leave the cluster", control.leave(), settings.closeTimeout());
         stopThreads();
@@ -522,7 +518,7 @@ public final class OverlayNode implements Overlay {
         hooks.abandon();
         links.reset();
         await("give back what its transfers held", transfers.abandonAll(), ABANDON_TIME);
-        groups.values().forEach(GroupMember::abandon);
+        groups.values().forEach(group -> group.lifecycle().abandon());
         links.abort();
         stopThreads();
         finished.complete(Done.getInstance());

@@ -53,7 +53,7 @@ public final class StatusReporter {
         SortedMap<Path, String> directories = new TreeMap<>();
         settings.stateDirectory().ifPresent(path -> directories.put(path, "state"));
         settings.origin().directory().ifPresent(path -> directories.put(path, "fetched"));
-        settings.group().spool().directory().ifPresent(path -> directories.put(path, "spool"));
+        settings.send().spool().directory().ifPresent(path -> directories.put(path, "spool"));
         groups.forEach(group -> group.receiveDirectory().ifPresent(path -> directories.put(path, "received")));
         return directories;
     }
@@ -112,9 +112,9 @@ public final class StatusReporter {
                         .toList(),
                 (int) running,
                 Collections.frequency(states, TransferStatus.State.COMPLETE),
-                ends(group.transferEnds()),
+                ends(group.history().outcomeCounts()),
                 fetched(node.origins().given()),
-                progress(transfers, group.transferPace()),
+                progress(transfers, group.history().activity()),
                 resources(space),
                 node.certificates().map(StatusReporter::certificate).orElse(null));
     }
@@ -144,7 +144,7 @@ public final class StatusReporter {
         return named;
     }
 
-    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Figures pace) {
+    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Metrics pace) {
         long missing = transfers.stream()
                 .filter(t -> t.state() == TransferStatus.State.RECEIVING)
                 .mapToLong(t -> t.fileBytes() - t.verifiedBytes())

@@ -11,8 +11,6 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.core.RollbackRefusedException;
@@ -21,8 +19,6 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.core.VersionSurvey;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
-import dev.banyan.overlay.transfers.OutgoingTransfer;
-import dev.banyan.overlay.transfers.TransferFactory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,7 +50,8 @@ public final class Releases {
 
     private final Questions<String, List<HeldVersion>> questions;
     private final int answerBytesMax;
-    private final Supplier<GroupSession> life;
+    private final ReceiveStorage storage;
+    private final Supplier<? extends ReleaseSender> sender;
     private final UnaryOperator<List<String>> resolver;
     private final ReleaseStamps stamps;
     private final VersionSupply supply;
@@ -62,18 +59,26 @@ public final class Releases {
     /**
      * Answers the other members from now on.
      *
+     * @param self the name of this node
      * @param answerBytesMax longest answer
+     * @param sender of the group's current session
      * @param resolver turns names, labels and selectors into names of members
      */
     public Releases(
-            QuestionDesk desk, int answerBytesMax, Supplier<GroupSession> life, UnaryOperator<List<String>> resolver) {
+            String self,
+            QuestionDesk desk,
+            int answerBytesMax,
+            ReceiveStorage storage,
+            Supplier<? extends ReleaseSender> sender,
+            UnaryOperator<List<String>> resolver) {
         this.questions =
                 desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
-        this.life = life;
+        this.storage = storage;
+        this.sender = sender;
         this.resolver = resolver;
         this.stamps = new ReleaseStamps(desk, this::appliedMillis);
-        this.supply = new VersionSupply(desk, life);
+        this.supply = new VersionSupply(self, desk, storage, sender);
         questions.answer(this::held);
     }
 
@@ -85,16 +90,10 @@ public final class Releases {
         return supply;
     }
 
-    private Optional<Path> receiveDirectory() {
-        return life.get().loop().transfers().receiveDirectory();
-    }
-
     private long appliedMillis(String name) {
-        Optional<Path> in = receiveDirectory();
+        Optional<Path> in = storage.directory();
         try {
-            return in.isEmpty()
-                    ? 0
-                    : life.get().host().transfers().directories().appliedMillis(in.get(), name);
+            return in.isEmpty() ? 0 : storage.directories().appliedMillis(in.get(), name);
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("{} has no readable versions of {}", in, name, e);
             return 0;
@@ -103,7 +102,7 @@ public final class Releases {
 
     /** @param directory name, or nothing for all */
     private List<HeldVersion> held(String directory) {
-        Optional<Path> in = receiveDirectory();
+        Optional<Path> in = storage.directory();
         if (in.isEmpty()) {
             return List.of();
         }
@@ -213,9 +212,7 @@ public final class Releases {
         note(notes, "the version was chosen without an answer from ", silent);
         note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
         note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());
-        OutgoingTransfer transfer = life.get().sender().rollBack(directory, plan, selection, options);
-        transfer.note(List.copyOf(notes));
-        return transfer;
+        return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));
     }
 
     /**
@@ -224,16 +221,15 @@ public final class Releases {
      * @param result is told this node's state, and again when its hook has ended; must not block
      */
     public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
-        Path directory = receiveDirectory().orElse(null);
+        Path directory = storage.directory().orElse(null);
         if (directory == null) {
-            result.accept(new MemberState.Failed(TransferFactory.NO_DIRECTORY));
+            result.accept(new MemberState.Failed(ReceiveStorage.NO_DIRECTORY));
             return;
         }
-        GroupHost host = life.get().host();
-        ReceiveCompletion arrival = new ReceiveCompletion(host.hooks(), rollback);
+        ReceiveCompletion arrival = new ReceiveCompletion(storage.hooks(), rollback);
         supply.obtain(rollback, directory)
-                .thenCompose(ready -> host.transfers().<MemberState>onDisk(() -> {
-                    host.transfers().directories().reportingTo(arrival).rollBack(directory, rollback);
+                .thenCompose(ready -> storage.<MemberState>onDisk(() -> {
+                    storage.directories().reportingTo(arrival).rollBack(directory, rollback);
                     return new MemberState.Verified();
                 }))
                 .exceptionally(failure -> new MemberState.Failed(String.valueOf(

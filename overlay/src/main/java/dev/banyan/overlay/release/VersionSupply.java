@@ -7,11 +7,9 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
-import dev.banyan.overlay.transfers.TransferFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +41,7 @@ public final class VersionSupply {
     private static final int ATTEMPTS_MAX = 10;
 
     /** Asks a holder to send a version of a directory to a member. */
-    public record Request(String member, String name, String manifest, String content) {
+    record Request(String member, String name, String manifest, String content) {
         VersionId version() {
             return new VersionId(manifest, content);
         }
@@ -53,26 +51,30 @@ public final class VersionSupply {
     private record Awaited(CompletableFuture<Boolean> started, CompletableFuture<Void> ended) {}
 
     private final Questions<Request, Boolean> questions;
-    private final Supplier<GroupSession> life;
+    private final String self;
+    private final ReceiveStorage storage;
+    private final Supplier<? extends ReleaseSender> sender;
     /** By file name; at most one for each rollback that this node takes part in. */
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
 
-    public VersionSupply(QuestionDesk desk, Supplier<GroupSession> life) {
+    public VersionSupply(
+            String self, QuestionDesk desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
         this.questions = desk.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
-        this.life = life;
+        this.self = self;
+        this.storage = storage;
+        this.sender = sender;
         questions.answer(this::send);
     }
 
     private boolean send(Request request) {
-        GroupSession now = life.get();
-        Optional<Path> directory = now.loop().transfers().receiveDirectory();
+        Optional<Path> directory = storage.directory();
         try {
             Optional<SentDirectory> stored = directory.isEmpty()
                     ? Optional.empty()
-                    : now.host().transfers().directories().supply(directory.get(), request.name(), request.version());
+                    : storage.directories().supply(directory.get(), request.name(), request.version());
             if (stored.isPresent()) {
                 String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
-                Transfer transfer = now.sender().supply(fileName, stored.get(), request.member());
+                Transfer transfer = sender.get().supply(fileName, stored.get(), request.member());
                 // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
                 transfer.completion().thenRun(() -> transfer.cancel("finished"));
             }
@@ -89,7 +91,6 @@ public final class VersionSupply {
             return CompletableFuture.completedFuture(null);
         }
         RollbackTarget target = release.rollbackTarget().get();
-        String self = life.get().host().self().name();
         List<String> holders = new ArrayList<>(target.holders());
         holders.remove(self);
         Collections.rotate(holders, self.hashCode());
@@ -106,9 +107,7 @@ public final class VersionSupply {
         if (holders.isEmpty() || attempt == ATTEMPTS_MAX) {
             return CompletableFuture.completedFuture(null);
         }
-        TransferFactory transfers = life.get().host().transfers();
-        return transfers
-                .onDisk(() -> transfers.directories().needsSupply(directory, rollback, request.member()))
+        return storage.onDisk(() -> storage.directories().needsSupply(directory, rollback, request.member()))
                 .thenCompose(isNeeded -> isNeeded
                         ? new CompletableFuture<String>()
                                 .completeOnTimeout(

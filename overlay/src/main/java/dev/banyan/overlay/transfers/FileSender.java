@@ -18,11 +18,10 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.group.GroupCommand;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.member.MemberLabels;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.recipients.Recipients;
+import dev.banyan.overlay.release.AttributeCheck;
+import dev.banyan.overlay.release.ReleaseSender;
 import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.SentDirectory;
@@ -38,59 +37,51 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Opens what the application sends to one group, describes it in a header and hands it to the group. Any thread. */
-public final class FileSender {
+/** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
+public final class FileSender implements ReleaseSender {
     /**
-     * A chunk of a directory is many files to open, and the first byte waits for a page of chunks. Measured with 20,000 files and 8 members:
-     * chunks of 1 MiB take 8 % longer.
+     * A chunk of a directory spans many files, and the first byte waits for a page of chunk digests. With 20,000 files and 8 members, chunks of
+     * 1 MiB took 8 % longer.
      */
     private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
 
-    /** Names of receivers may take one part in so many of an announcement, which may also hold a small file. */
-    private static final int TAKERS_PART = 4;
+    /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
+    private static final int RECIPIENTS_SHARE = 4;
 
     private static final int NAMES_MAX = 1000;
 
-    private final String name;
-    private final GroupHost host;
-    private final Consumer<GroupCommand> group;
-    private final IntSupplier receivers;
-    private final MemberLabels labels;
+    /** The members of the group, as far as this node knows them. */
+    public interface Members {
+        /** Their number, including this node. */
+        int count();
+
+        /** See {@link Recipients#resolve}. */
+        List<String> resolve(List<String> recipients);
+    }
+
+    private final TransferWiring wiring;
+    private final SendSettings settings;
+    private final Announcer announcer;
+    private final Members members;
     private final TransferTraces traces;
     private final ReleaseStamps stamps;
     private final CompletableFuture<String> ended;
     private final Spool spool;
-    /** What this node has sent: its receivers have an earlier version then. What was not sent for longest goes first. */
+    /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
     private final Set<String> sentNames = new LinkedHashSet<>();
 
-    /**
-     * @param receivers how many members besides this node are known
-     * @param labels of all members
-     * @param traces of what this node sends
-     * @param ended completes with the reason when nothing of the group runs at this node any more
-     */
-    public FileSender(
-            String name,
-            GroupHost host,
-            Consumer<GroupCommand> group,
-            IntSupplier receivers,
-            MemberLabels labels,
-            TransferTraces traces,
-            ReleaseStamps stamps,
-            CompletableFuture<String> ended) {
-        this.name = name;
-        this.host = host;
-        this.group = group;
-        this.receivers = receivers;
-        this.labels = labels;
-        this.traces = traces;
+    public FileSender(TransferWiring wiring, Announcer announcer, Members members, ReleaseStamps stamps) {
+        this.wiring = wiring;
+        this.settings = wiring.settings();
+        this.announcer = announcer;
+        this.members = members;
+        this.traces = wiring.history().traces();
         this.stamps = stamps;
-        this.ended = ended;
-        this.spool = new Spool(host.settings().spool(), host.settings().chunkBytesMax());
+        this.ended = wiring.group().ended().toCompletableFuture();
+        this.spool = new Spool(settings.spool(), settings.chunkBytesMax());
     }
 
     /** Sends a file or a directory under its own name. */
@@ -105,7 +96,7 @@ public final class FileSender {
     /** Sends a file or a directory that the recipients store as {@code fileName}. */
     public Transfer send(Path file, String fileName, SendOptions options) {
         requireMember(file.toString());
-        RecipientSet takers = takers(file.toString(), options);
+        RecipientSet recipients = recipients(file.toString(), options);
         try {
             TransferHeader.requireFileName(fileName);
         } catch (IllegalArgumentException e) {
@@ -113,48 +104,60 @@ public final class FileSender {
         }
         try {
             if (Files.isDirectory(file)) {
-                return sendDirectory(file, fileName, takers, options);
+                return sendDirectory(file, fileName, recipients, options);
             }
             long stamp = options.rehearsal() ? 0 : stamps.nextForFile();
             SourceFile source = SourceFile.open(file, FileOpener.SYSTEM);
-            return beginFile(fileName, source, source.traits(), stamp, takers, options);
+            return beginFile(fileName, source, source.traits(), stamp, recipients, options);
         } catch (StoreException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private Transfer sendDirectory(Path directory, String name, RecipientSet takers, SendOptions options)
+    /**
+     * Sends like {@link #send(Path, String, SendOptions)}, and also warns about attributes of a single file that are not transferred. That check
+     * starts a process, which applications that send many small files should not pay for.
+     *
+     * @param fileName empty for the file's own name
+     */
+    public Transfer sendWithWarnings(Path file, Optional<String> fileName, SendOptions options) {
+        Transfer transfer = fileName.map(other -> send(file, other, options)).orElseGet(() -> send(file, options));
+        if (transfer instanceof OutgoingTransfer outgoing && Files.isRegularFile(file)) {
+            outgoing.note(AttributeCheck.ofFile(file));
+        }
+        return transfer;
+    }
+
+    private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
         // Before the scan, so that a large release does not overtake one that begins while it is read.
-        long stamp = options.rehearsal() ? 0 : stamps.next(name, takers.names());
+        long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.names());
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
         OutgoingTransfer transfer =
-                beginDirectory(name, sent.content(), sent.release().sentAt(stamp), takers, options);
+                beginDirectory(name, sent.content(), sent.release().sentAt(stamp), recipients, options);
         transfer.note(sent.notes());
         return transfer;
     }
 
-    /**
-     * Tells members to roll back a directory.
-     *
-     * @param selection their names, which may include this node's; empty for all
-     */
-    public OutgoingTransfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options) {
+    @Override
+    public Transfer rollBack(
+            String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes) {
         requireMember(name);
-        NodeId self = host.self();
-        RecipientSet takers =
-                selection.equals(List.of(self.name())) ? new RecipientSet(selection) : takers(name, options);
+        NodeId self = wiring.self();
+        RecipientSet recipients =
+                selection.equals(List.of(self.name())) ? new RecipientSet(selection) : recipients(name, options);
         Release release = Release.rollback(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, Optional.of(release), takers, false);
-        OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), group);
+        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, Optional.of(release), recipients, false);
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
+        transfer.note(notes);
         return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
     }
 
-    /** Sends a stored version to a member that needs it for a rollback. */
+    @Override
     public Transfer supply(String fileName, SentDirectory version, String member) {
         requireMember(fileName, version.content());
         return beginDirectory(
@@ -187,7 +190,7 @@ public final class FileSender {
         } catch (IllegalArgumentException e) {
             throw new OverlayException("cannot send a stream: " + e.getMessage(), e);
         }
-        RecipientSet takers = takers(fileName, options);
+        RecipientSet recipients = recipients(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
         long stamp = stamps.nextForFile();
         TransferTracer.Caller caller = traces.caller();
@@ -196,7 +199,7 @@ public final class FileSender {
                     public OutgoingTransfer begin(StreamedFile stream) {
                         requireMember(fileName, stream);
                         OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
-                                new GroupTransfers.Sending(null, stream, transfer(fileName, stream, takers, stamp)),
+                                new GroupTransfers.Sending(null, stream, transfer(fileName, stream, recipients, stamp)),
                                 Optional.empty(),
                                 options));
                         begun.accept(transfer);
@@ -207,7 +210,7 @@ public final class FileSender {
                     public OutgoingTransfer begin(SourceFile whole) {
                         requireMember(fileName, whole);
                         OutgoingTransfer transfer = caller.call(
-                                () -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, takers, options));
+                                () -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, recipients, options));
                         begun.accept(transfer);
                         return transfer;
                     }
@@ -217,32 +220,33 @@ public final class FileSender {
 
     private void requireMember(String fileName, ChunkFile content) {
         if (ended.isDone()) {
-            host.transfers().abandon(content);
+            wiring.factory().abandon(content);
         }
         requireMember(fileName);
     }
 
-    private OutgoingTransfer transfer(String fileName, StreamedFile stream, RecipientSet takers, long stamp) {
+    private OutgoingTransfer transfer(String fileName, StreamedFile stream, RecipientSet recipients, long stamp) {
         long most = spool.bytesMax();
         TransferHeader header = new TransferHeader(
-                newId(),
-                host.self(),
+                wiring.nextId(),
+                wiring.self(),
                 fileName,
                 most,
                 FileMetadata.UNKNOWN,
                 spool.chunkBytes(),
-                stripes(most, takers),
-                Optional.of(takers),
+                stripes(most, recipients),
+                Optional.of(recipients),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(most),
                 Optional.of(stamp));
-        return new OutgoingTransfer(header, stream::sizeBytes, host.nanoClock(), group);
+        return new OutgoingTransfer(header, stream::sizeBytes, wiring);
     }
 
     private void requireMember(String fileName) {
         if (ended.isDone()) {
-            throw new OverlayException("cannot send " + fileName + " to group " + name + ": " + ended.join());
+            throw new OverlayException(
+                    "cannot send " + fileName + " to group " + wiring.group().name() + ": " + ended.join());
         }
     }
 
@@ -251,23 +255,23 @@ public final class FileSender {
             SourceContent source,
             FileMetadata traits,
             long stamp,
-            RecipientSet takers,
+            RecipientSet recipients,
             SendOptions options) {
-        TransferHeader header = header(fileName, source, traits, Optional.empty(), takers, options.rehearsal());
+        TransferHeader header = header(fileName, source, traits, Optional.empty(), recipients, options.rehearsal());
         return begin(header.sentAt(stamp), source, options);
     }
 
     private OutgoingTransfer beginDirectory(
-            String fileName, SourceContent source, Release release, RecipientSet takers, SendOptions options) {
+            String fileName, SourceContent source, Release release, RecipientSet recipients, SendOptions options) {
         return begin(
-                header(fileName, source, FileMetadata.UNKNOWN, Optional.of(release), takers, options.rehearsal()),
+                header(fileName, source, FileMetadata.UNKNOWN, Optional.of(release), recipients, options.rehearsal()),
                 source,
                 options);
     }
 
     private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
-        OutgoingTransfer transfer = new OutgoingTransfer(header, host.nanoClock(), group);
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 
@@ -283,24 +287,24 @@ public final class FileSender {
         CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
                 .thenRun(() -> {
                     if (!transfer.isDone()) {
-                        send.abandon(host.transfers());
+                        send.abandon(wiring.factory());
                         transfer.fail(ended.join());
                     }
                 });
-        group.accept(new GroupCommand.SendFile(send, content, options.limitBitsPerSecond()));
+        wiring.group().enqueue(() -> announcer.send(send, content, options.limitBitsPerSecond()));
         return transfer;
     }
 
     /** All of a file that is small enough to go out with its announcement. */
     private Optional<InlineContent> inline(SourceContent source) {
         long bytes = source.sizeBytes();
-        if (bytes == 0 || bytes > host.settings().directory().inlineMax()) {
+        if (bytes == 0 || bytes > wiring.group().host().settings().directory().inlineMax()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new InlineContent(source.readAll()));
         } catch (StoreException e) {
-            host.transfers().abandon(source);
+            wiring.factory().abandon(source);
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
     }
@@ -310,27 +314,27 @@ public final class FileSender {
      *
      * @throws OverlayException if nobody else is named, or more than go into an announcement
      */
-    public RecipientSet takers(String fileName, SendOptions options) {
+    public RecipientSet recipients(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
             return RecipientSet.ALL;
         }
-        List<String> others = labels.named(options.receivers()).stream()
-                .filter(receiver -> !receiver.equals(host.self().name()))
+        List<String> others = members.resolve(options.receivers()).stream()
+                .filter(receiver -> !receiver.equals(wiring.self().name()))
                 .toList();
         if (others.isEmpty() && options.receivers().stream().anyMatch(receiver -> receiver.indexOf('=') >= 0)) {
             throw new OverlayException("cannot send " + fileName + ": no other member than "
-                    + host.self().name() + ", which sends it, "
+                    + wiring.self().name() + ", which sends it, "
                     + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
                     + Recipients.describe(options.receivers()));
         }
         if (others.isEmpty()) {
             throw new OverlayException("cannot send " + fileName + " to "
-                    + host.self().name() + " alone: that is the node that sends it; name others");
+                    + wiring.self().name() + " alone: that is the node that sends it; name others");
         }
         int bytes = others.stream()
                 .mapToInt(receiver -> receiver.getBytes(StandardCharsets.UTF_8).length)
                 .sum();
-        int most = host.settings().controlBytesMax() / TAKERS_PART;
+        int most = wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
         if (bytes > most) {
             throw new OverlayException("cannot send " + fileName + " to " + others.size()
                     + " members by name: the names have " + bytes + " bytes, and at most " + most
@@ -339,16 +343,10 @@ public final class FileSender {
         return new RecipientSet(others);
     }
 
-    private TransferId newId() {
-        NodeId self = host.self();
-        return new TransferId(
-                self.name(), self.incarnation(), host.transferNumbers().incrementAndGet());
-    }
-
-    private int stripes(long fileBytes, RecipientSet takers) {
-        return takers.areAll()
-                ? host.settings().stripesFor(fileBytes, receivers.getAsInt())
-                : host.settings().stripesForSome(fileBytes, takers.names().size());
+    private int stripes(long fileBytes, RecipientSet recipients) {
+        return recipients.areAll()
+                ? settings.stripesFor(fileBytes, members.count() - 1)
+                : settings.stripesForSome(fileBytes, recipients.names().size());
     }
 
     /** Whether this node has sent a file of that name before; remembers it, unless it only rehearses. */
@@ -371,31 +369,31 @@ public final class FileSender {
             SourceContent source,
             FileMetadata traits,
             Optional<Release> release,
-            RecipientSet takers,
+            RecipientSet recipients,
             boolean rehearsal) {
-        TransferId id = newId();
+        TransferId id = wiring.nextId();
         try {
-            int stripes = stripes(source.sizeBytes(), takers);
+            int stripes = stripes(source.sizeBytes(), recipients);
             int preferred = isSentAgain(fileName, rehearsal)
-                    ? host.settings().preferredChunkBytesAgain(source.sizeBytes(), stripes)
-                    : host.settings().preferredChunkBytes(source.sizeBytes(), stripes);
+                    ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
+                    : settings.preferredChunkBytes(source.sizeBytes(), stripes);
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(),
                     release.isPresent() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
                     id,
-                    host.self(),
+                    wiring.self(),
                     fileName,
                     source.sizeBytes(),
                     traits,
                     chunk,
                     stripes,
-                    Optional.of(takers),
+                    Optional.of(recipients),
                     Optional.empty(),
                     release);
             return rehearsal ? header.rehearsal() : header;
         } catch (IllegalArgumentException e) {
-            host.transfers().abandon(source);
+            wiring.factory().abandon(source);
             throw new OverlayException("cannot send " + source.path() + ": " + e.getMessage(), e);
         }
     }

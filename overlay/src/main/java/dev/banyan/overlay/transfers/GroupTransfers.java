@@ -20,17 +20,15 @@ import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.fetch.Fetches;
-import dev.banyan.overlay.fetch.IncomingCopy;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.group.GroupCommand;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.TransferFeature;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.release.ReceiveCompletion;
+import dev.banyan.overlay.release.ReceiveStorage;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -41,23 +39,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transfers that run at this node for one group: makes and ends them, dials and accepts their links, and tells the group's core how
- * they are. The state of each lives on an event loop of its own. On the group's event loop only.
+ * The transfers of one session: starts and ends their runners, dials and accepts their links, and reports their progress to the group's core. Each
+ * runner has an event loop of its own. On the group's event loop only.
  */
-public final class GroupTransfers {
+public final class GroupTransfers implements TransferFeature, Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
 
     /**
-     * Something that this node sends.
+     * A transfer whose source is this node.
      *
-     * @param file that the application sends; null for content that this node still fetches, and for a stream
-     * @param stream that still comes from the application; null if there is none
+     * @param file null for piped input, and for content that this node is still downloading
+     * @param stream piped input; null for all other content
      */
     public record Sending(
             @Nullable SourceContent file, @Nullable StreamedFile stream, OutgoingTransfer transfer) {
@@ -65,69 +63,49 @@ public final class GroupTransfers {
             this(file, null, transfer);
         }
 
-        /** It is not sent after all. */
-        void abandon(TransferFactory transfers) {
+        /** Closes the content of a transfer that will not start. */
+        void abandon(TransferFactory factory) {
             ChunkFile content = stream == null ? file : stream;
             if (content != null) {
-                transfers.abandon(content);
+                factory.abandon(content);
             }
         }
     }
 
-    /** @param number tells it from an earlier run of the same transfer, which may not have given everything back */
-    private record Run(long number, TransferRunner runner, ReceiveCompletion arrival) {}
+    /** @param number distinguishes it from an earlier run of the same transfer, which may still be closing */
+    private record Run(long number, TransferRunner runner, ReceiveCompletion completion) {}
 
-    private final String name;
+    private final TransferWiring wiring;
     private final NodeId self;
-    private final GroupLoop group;
-    private final GroupHost host;
-    private final TransferRegistry view;
+    private final GroupContext group;
+    private final TransferHistory history;
+    private final ReceiveStorage storage;
     private final Releases releases;
-    private final Fetches fetches;
+    private final Supplier<? extends FetchHandler> fetches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
     private long runs;
-    private volatile Optional<Path> receiveDirectory;
-    /** What happens when nothing runs any more; null while this node is in the group. */
+    /** Called when the last transfer has closed; null until {@link #close}. */
     private @Nullable Runnable afterLast;
 
     private String endReason = "";
 
-    /** @param orders takes what the application wants of transfers later */
+    /** @param fetches not called during construction, because the handler sends through this object */
     public GroupTransfers(
-            String name,
-            GroupLoop group,
-            GroupHost host,
-            TransferRegistry view,
+            TransferWiring wiring,
+            ReceiveStorage storage,
             Releases releases,
-            Consumer<GroupCommand> orders) {
-        this.name = name;
-        this.self = host.self();
-        this.group = group;
-        this.host = host;
-        this.view = view;
+            Supplier<? extends FetchHandler> fetches) {
+        this.wiring = wiring;
+        this.self = wiring.self();
+        this.group = wiring.group();
+        this.history = wiring.history();
+        this.storage = storage;
         this.releases = releases;
-        this.receiveDirectory = host.settings().receiveDirectory();
-        this.fetches = new Fetches(group, host, this, orders);
+        this.fetches = fetches;
     }
 
-    /** What clients of this node fetch from outside the group. */
-    public Fetches fetches() {
-        return fetches;
-    }
-
-    /** Holds for what is announced from now on, so it must not wait for its turn. Any thread. */
-    public void receiveInto(Path directory) {
-        receiveDirectory = Optional.of(directory);
-    }
-
-    /** Empty if this node receives nothing. Any thread. */
-    public Optional<Path> receiveDirectory() {
-        return receiveDirectory;
-    }
-
-    // ---- requests of the application
-
+    @Override
     public void send(Sending send, Optional<InlineContent> content, long limitBitsPerSecond) {
         if (afterLast != null) {
             abandon(send, endReason);
@@ -135,42 +113,51 @@ public final class GroupTransfers {
         }
         TransferHeader header = send.transfer().header();
         sending.put(header.id(), send);
-        tell((directory, now) -> directory.send(now, header, limitBitsPerSecond, content));
+        wiring.tell((coordinator, now) -> coordinator.send(now, header, limitBitsPerSecond, content));
     }
 
     private void abandon(Sending send, String reason) {
-        send.abandon(host.transfers());
+        send.abandon(wiring.factory());
         send.transfer().fail(reason);
     }
 
-    /** What a tree neighbour is told; see {@link TransferTraces#traced}. */
+    // ---- tree links
+
+    @Override
     public TransferMessage traced(TransferMessage message) {
-        return view.traces().traced(message);
+        return history.traces().traced(message);
     }
 
-    public void tell(TransferCoordinator.Call call) {
-        group.tell((core, now) -> core.transfer(now, call));
+    @Override
+    public void announced(TransferHeader header) {
+        releases.stamps().observe(header.stamp().millis());
     }
 
-    // ---- links
+    @Override
+    public void offersKnown(boolean known) {
+        releases.stamps().knowsOffers(known);
+    }
 
+    // ---- bulk links
+
+    @Override
     public void offered(OfferedLink offered, String transferId) {
         NodeId peer = offered.hello().from();
         Run run = idOf(transferId).map(running::get).orElse(null);
         if (run == null) {
-            refuse(offered, "transfer " + transferId + " is not known here");
+            refuse(offered, "transfer " + transferId + " is unknown on this node");
             return;
         }
         Optional<LinkRole> role = group.core().roleOnBulkLink(run.runner().header(), peer);
         if (role.isEmpty()) {
-            refuse(offered, self + " is no tree neighbour of " + peer);
+            refuse(offered, self + " is not a tree neighbour of " + peer);
         } else {
             offered.accept(run.runner().linkListener(peer, role.get()));
         }
     }
 
     private static void refuse(OfferedLink offered, String why) {
-        offered.refuse(LinkReason.UNKNOWN_TRANSFER, why + ", try again later", List.of());
+        offered.refuse(LinkReason.UNKNOWN_TRANSFER, why + "; try again later", List.of());
     }
 
     private static Optional<TransferId> idOf(String text) {
@@ -181,23 +168,26 @@ public final class GroupTransfers {
         }
     }
 
+    @Override
     public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
         Run run = running.get(id);
         Optional<InetSocketAddress> address = parsed(peer, dataAddress);
         if (run == null || address.isEmpty()) {
-            tell((directory, now) -> directory.bulkLinkClosed(now, id, peer, TransferCoordinator.Closing.ORDERLY));
+            wiring.tell((coordinator, now) ->
+                    coordinator.bulkLinkClosed(now, id, peer, TransferCoordinator.Closing.ORDERLY));
             return;
         }
-        host.links()
+        group.host()
+                .links()
                 .dial(
                         address.get(),
                         peer,
-                        name,
+                        group.name(),
                         new LinkKind.Bulk(id.toString()),
                         run.runner().linkListener(peer, LinkRole.PARENT));
     }
 
-    /** The address came from a peer. */
+    /** The address was reported by a peer and may be invalid. */
     private static Optional<InetSocketAddress> parsed(NodeId peer, String address) {
         try {
             return Optional.of(DataAddress.parse(address));
@@ -207,6 +197,7 @@ public final class GroupTransfers {
         }
     }
 
+    @Override
     public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         Run run = running.get(effect.id());
         if (run != null) {
@@ -214,66 +205,80 @@ public final class GroupTransfers {
         }
     }
 
-    // ---- what the core decides
+    // ---- effects of the core
 
-    public void start(CoordinatorEffect.Start effect, TransferCore core) {
+    @Override
+    public void start(CoordinatorEffect.Start effect) {
         TransferHeader header = effect.header();
+        TransferCore core = group.core().newTransfer(effect);
         if (effect.learntFrom().isEmpty()) {
-            view.traces().sends(header);
+            history.traces().sends(header);
         } else {
-            view.traces().takes(header, effect.trace());
+            history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
-        long number = ++runs;
-        News news = new News(header, number, fetches.growth(header));
-        TransferRunner runner;
-        SourceContent file = send == null ? null : send.file();
-        StreamedFile stream = send == null ? null : send.stream();
-        if (file != null) {
-            runner = host.transfers().send(core, file, news);
-        } else if (stream != null) {
-            runner = host.transfers().stream(core, stream, news);
-        } else if (header.origin().isPresent()) {
-            runner = fetches.start(effect, core, news);
-        } else if (header.isRehearsal()) {
-            runner = host.transfers().rehearse(core, directoryFor(header), news);
-        } else {
-            runner = receive(core, effect.content(), news);
-        }
-        running.put(header.id(), new Run(number, runner, news.arrival));
+        RunListener listener = new RunListener(header, ++runs);
+        TransferRunner runner = wiring.factory()
+                .start(
+                        listener,
+                        storage.directories().reportingTo(listener.completion),
+                        listener.closed,
+                        parts -> createRunner(parts, core, effect.content(), listener));
+        running.put(header.id(), new Run(listener.number, runner, listener.completion));
         if (!header.isRehearsal()) {
-            view.started(header, send != null, directoryFor(header).filter(directory -> !isSupply(header)));
+            history.started(header, send != null, directoryFor(header).filter(directory -> !isSupply(header)));
         }
         if (send != null && send.transfer().includesSelf()) {
             rollBackHere(send.transfer());
         }
     }
 
-    private static boolean isSupply(TransferHeader header) {
-        return header.release().filter(Release::isSupply).isPresent();
-    }
-
-    private TransferRunner receive(TransferCore core, Optional<InlineContent> content, News news) {
+    private TransferRunner createRunner(
+            TransferRunner.Wiring parts, TransferCore core, Optional<InlineContent> content, RunListener listener) {
         TransferHeader header = core.header();
-        Optional<Path> directory = directoryFor(header);
-        if (directory.isEmpty()) {
-            return host.transfers().relay(core, TransferFactory.NO_DIRECTORY, news);
+        Sending send = sending.get(header.id());
+        SourceContent file = send == null ? null : send.file();
+        StreamedFile stream = send == null ? null : send.stream();
+        if (file != null) {
+            return TransferRunner.send(parts, core, file);
+        }
+        if (stream != null) {
+            return TransferRunner.stream(parts, core, stream);
+        }
+        if (header.origin().isPresent()) {
+            return fetches.get().run(parts, core);
+        }
+        Path directory = directoryFor(header).orElse(null);
+        if (directory == null) {
+            return TransferRunner.relay(parts, core, ReceiveStorage.NO_DIRECTORY);
+        }
+        if (header.isRehearsal()) {
+            return TransferRunner.rehearse(parts, core, directory);
         }
         if (isSupply(header)) {
             Optional<Runnable> whenOver = releases.supply().accept(header);
             if (whenOver.isEmpty()) {
-                return host.transfers().relay(core, "this member is not waiting for that version", news);
+                return TransferRunner.relay(parts, core, "this member has not requested that version");
             }
-            news.over.thenRun(whenOver.get());
+            var unused = listener.settled.thenRun(whenOver.get());
         }
         if (header.release().isEmpty()) {
-            news.arrival.delivers(host.transfers().files().announced(name, directory.get(), header));
+            listener.completion.delivers(storage.files().announced(group.name(), directory, header));
         }
         CompletableFuture<Void> ready =
                 header.release().filter(Release::isReturn).isPresent()
-                        ? releases.supply().obtain(header, directory.get())
+                        ? releases.supply().obtain(header, directory)
                         : CompletableFuture.completedFuture(null);
-        return host.transfers().receive(core, directory.get(), content, news.arrival, ready, news);
+        return TransferRunner.receive(
+                parts,
+                core,
+                directory,
+                content,
+                CompletableFuture.allOf(wiring.factory().predecessorsClosed(header), ready));
+    }
+
+    private static boolean isSupply(TransferHeader header) {
+        return header.release().filter(Release::isSupply).isPresent();
     }
 
     private void rollBackHere(OutgoingTransfer transfer) {
@@ -286,20 +291,18 @@ public final class GroupTransfers {
                 }));
     }
 
-    /**
-     * What an earlier life of this node sent is passed on, but not received: it is here already, or was not wanted here. Fetched content
-     * has a place of its own.
-     */
+    /** Empty for downloaded content, which goes to the cache, and for transfers of an earlier incarnation of this node, which are only relayed. */
     private Optional<Path> directoryFor(TransferHeader header) {
         return header.origin().isPresent() || header.source().name().equals(self.name())
                 ? Optional.empty()
-                : receiveDirectory;
+                : storage.directory();
     }
 
+    @Override
     public void refused(CoordinatorEffect.Refused effect) {
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
-            fetches.refused(effect.id(), effect.reason());
+            fetches.get().refused(effect.id(), effect.reason());
         }
         Sending send = sending.get(effect.id());
         if (send != null && !running.containsKey(effect.id())) {
@@ -308,6 +311,7 @@ public final class GroupTransfers {
         }
     }
 
+    @Override
     public void planned(CoordinatorEffect.Planned effect) {
         Run run = running.get(effect.id());
         if (run != null) {
@@ -315,19 +319,22 @@ public final class GroupTransfers {
         }
     }
 
+    @Override
     public void limited(CoordinatorEffect.Limited effect) {
         Run run = running.get(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
-            view.limited(effect.id(), effect.bitsPerSecond());
+            history.limited(effect.id(), effect.bitsPerSecond());
         }
     }
 
-    public void end(CoordinatorEffect.End effect, Optional<TransferOutcome> outcome) {
-        // The last results may have come with what ends it.
+    @Override
+    public void end(CoordinatorEffect.End effect) {
+        Optional<TransferOutcome> outcome = group.core().outcome(effect.id());
+        // The last results may have arrived with the message that ends the transfer.
         resultsChanged(effect.id(), outcome);
-        // Before the sender hears of it: it may look at once how the transfer stands.
-        view.ended(effect.id(), effect.reason());
+        // Before the sender is notified, because it may query the status immediately.
+        history.ended(effect.id(), effect.reason());
         Sending send = sending.get(effect.id());
         if (send != null) {
             outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
@@ -336,11 +343,11 @@ public final class GroupTransfers {
         if (run == null) {
             return;
         }
-        run.arrival().offerEnded();
+        run.completion().offerEnded();
         TransferHeader header = run.runner().header();
         boolean isFetched = header.origin().isPresent();
         if (isFetched) {
-            fetches.ended(header, effect);
+            fetches.get().ended(header, effect);
         }
         if (effect.mayReturn() || (isFetched && !effect.isWrongContent())) {
             run.runner().suspend(effect.reason());
@@ -349,116 +356,137 @@ public final class GroupTransfers {
         }
     }
 
-    public void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
+    @Override
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
+        resultsChanged(effect.id(), group.core().outcome(effect.id()));
+    }
+
+    private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
         Sending send = sending.get(id);
         if (send == null) {
-            outcome.ifPresent(known -> view.results(id, known));
+            outcome.ifPresent(known -> history.results(id, known));
         } else {
             outcome.ifPresent(known -> resultsChanged(send.transfer(), known));
         }
     }
 
     private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
-        view.results(transfer.header().id(), transfer.counted(others));
+        history.results(transfer.header().id(), transfer.counted(others));
         transfer.update(others);
     }
 
-    /**
-     * This node has left the group: ends what runs.
-     *
-     * @param toNeighbours why, for them
-     * @param toSenders why, for whoever waits for what this node sends
-     * @param keeps whether unfinished copies stay for when the node is back
-     * @param then called when nothing runs any more
-     */
-    public void leave(String toNeighbours, String toSenders, boolean keeps, Runnable then) {
-        afterLast = then;
-        fetches.close(toSenders);
-        endReason = toSenders;
+    @Override
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
+        PlannerThread.run(
+                effect.job(),
+                fault -> group.later(() -> {
+                    if (fault != null) {
+                        // On the event loop, this fails the session.
+                        throw fault;
+                    }
+                    wiring.tell((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job()));
+                }));
+    }
+
+    @Override
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
+        fetches.get().granted(effect.key(), effect.grant());
+    }
+
+    @Override
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
+        fetches.get().lookUp(effect.key());
+    }
+
+    @Override
+    public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
+        afterLast = done;
+        fetches.get().close(localReason);
+        endReason = localReason;
         for (Run run : running.values()) {
-            if (keeps) {
-                run.runner().suspend(toNeighbours);
+            if (keepPartial) {
+                run.runner().suspend(peerReason);
             } else {
-                run.runner().cancel(toNeighbours);
+                run.runner().cancel(peerReason);
             }
         }
         sending.values().stream()
                 .filter(send -> !send.transfer().isDone())
-                .forEach(send -> send.transfer().fail(toSenders));
-        lookWhetherOver();
+                .forEach(send -> send.transfer().fail(localReason));
+        finishIfClosed();
     }
 
-    private void lookWhetherOver() {
+    private void finishIfClosed() {
         if (afterLast != null && running.isEmpty()) {
             afterLast.run();
         }
     }
 
-    /** Brings what happens on a transfer's event loop to the group's. */
-    private final class News implements TransferListener {
+    /** Forwards the events of a runner from its event loop to the group's. */
+    private final class RunListener implements TransferListener {
         private final TransferHeader header;
         private final TransferId id;
         private final long number;
-        /** Has the bytes of fetched content for clients; null if there are none. */
-        private final @Nullable IncomingCopy growth;
+        private final ContentSink sink;
+        private final ReceiveCompletion completion;
+        /** Completes when this node has the file, has failed to get it, or the runner has closed. */
+        private final CompletableFuture<Void> settled = new CompletableFuture<>();
+        /** Completes when the runner has released its resources. */
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-        private final ReceiveCompletion arrival;
-        /** Completes when this node has the file, will not get it, or the transfer has ended. */
-        private final CompletableFuture<Void> over = new CompletableFuture<>();
-
-        News(TransferHeader header, long number, @Nullable IncomingCopy growth) {
+        RunListener(TransferHeader header, long number) {
             this.header = header;
             this.id = header.id();
             this.number = number;
-            this.growth = growth;
-            this.arrival = new ReceiveCompletion(host.hooks(), header);
+            this.sink = header.origin().isPresent() ? fetches.get().started(header, closed) : ContentSink.NONE;
+            this.completion = new ReceiveCompletion(storage.hooks(), header);
         }
 
         @Override
         public ContentSink sink() {
-            return growth == null ? ContentSink.NONE : growth;
+            return sink;
         }
 
         private void pass(TransferCoordinator.Call call) {
-            group.later(() -> tell(call));
+            group.later(() -> wiring.tell(call));
         }
 
         @Override
         public void measured(AccessRate rate) {
-            pass((directory, now) -> directory.measured(now, id, rate));
+            pass((coordinator, now) -> coordinator.measured(now, id, rate));
         }
 
         @Override
         public CommitGuard admission() {
-            return arrival.admission();
+            return completion.admission();
         }
 
         @Override
         public void naming(Path target, Path what, boolean wasThere) throws StoreException {
-            arrival.naming(target, what, wasThere);
+            completion.naming(target, what, wasThere);
         }
 
         @Override
         public void stateChanged(MemberState state) {
-            if (arrival.isLeftAlone(state)) {
-                group.later(() -> view.receivedEarlier(id));
+            if (completion.isLeftAlone(state)) {
+                group.later(() -> history.receivedEarlier(id));
             }
-            arrival.stateChanged(state, this::tellState);
-            if (state instanceof MemberState.Failed && arrival.isRepeat()) {
+            completion.stateChanged(state, this::tellState);
+            if (state instanceof MemberState.Failed && completion.isRepeat()) {
                 // It counts as received, but cannot be served from here.
                 linksWanted();
             }
             if (state.isFinal()) {
-                over.complete(null);
+                settled.complete(null);
             }
         }
 
         private void tellState(MemberState state) {
             group.later(() -> {
-                view.stateChanged(id, state, arrival.isUnchanged());
-                tell((directory, now) -> directory.localState(now, id, arrival.reported(state)));
+                history.stateChanged(id, state, completion.isUnchanged());
+                wiring.tell((coordinator, now) -> coordinator.localState(now, id, completion.reported(state)));
                 if (header.origin().isPresent()) {
-                    fetches.stateChanged(header, state);
+                    fetches.get().stateChanged(header, state);
                 }
             });
         }
@@ -466,7 +494,7 @@ public final class GroupTransfers {
         @Override
         public void snapshot(TransferSnapshot snapshot) {
             group.later(() -> {
-                view.snapshot(id, snapshot);
+                history.snapshot(id, snapshot);
                 Sending send = sending.get(id);
                 if (send != null) {
                     send.transfer().sent(snapshot.sentBytes());
@@ -476,17 +504,17 @@ public final class GroupTransfers {
 
         @Override
         public void streamEnded() {
-            pass((directory, now) -> directory.streamEnded(now, id));
+            pass((coordinator, now) -> coordinator.streamEnded(now, id));
         }
 
         @Override
         public void linkOpened(NodeId peer) {
-            pass((directory, now) -> directory.bulkLinkOpened(now, id, peer));
+            pass((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
         }
 
         @Override
         public void linkClosed(NodeId peer, LinkEnd end) {
-            pass((directory, now) -> directory.bulkLinkClosed(now, id, peer, closing(end)));
+            pass((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end)));
         }
 
         private static TransferCoordinator.Closing closing(LinkEnd end) {
@@ -498,24 +526,25 @@ public final class GroupTransfers {
 
         @Override
         public void linkDone(NodeId peer) {
-            pass((directory, now) -> directory.bulkLinkDone(now, id, peer));
+            pass((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
         }
 
         @Override
         public void linksWanted() {
-            pass((directory, now) -> directory.bulkLinksWanted(now, id));
+            pass((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
         }
 
         @Override
         public void ended() {
-            arrival.offerEnded();
-            over.complete(null);
+            closed.complete(null);
+            completion.offerEnded();
+            settled.complete(null);
             group.later(() -> {
                 Run run = running.get(id);
                 if (run != null && run.number() == number) {
                     running.remove(id);
                     sending.remove(id);
-                    lookWhetherOver();
+                    finishIfClosed();
                 }
             });
         }

@@ -10,7 +10,6 @@ import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.group.GroupCommand;
 import dev.banyan.overlay.release.Rollback;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -32,8 +30,7 @@ public final class OutgoingTransfer implements Transfer {
     /** How large the file is, or how much of a stream has come. */
     private final LongSupplier fileBytes;
 
-    private final LongSupplier nanoClock;
-    private final Consumer<GroupCommand> group;
+    private final TransferWiring wiring;
     private final long startedNanos;
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
     private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
@@ -48,18 +45,16 @@ public final class OutgoingTransfer implements Transfer {
     private volatile long endNanos = Long.MAX_VALUE;
     private volatile String endReason = "";
 
-    public OutgoingTransfer(TransferHeader header, LongSupplier nanoClock, Consumer<GroupCommand> group) {
-        this(header, header::fileBytes, nanoClock, group);
+    public OutgoingTransfer(TransferHeader header, TransferWiring wiring) {
+        this(header, header::fileBytes, wiring);
     }
 
     /** @param fileBytes how much of a stream has come; any thread */
-    public OutgoingTransfer(
-            TransferHeader header, LongSupplier fileBytes, LongSupplier nanoClock, Consumer<GroupCommand> group) {
+    public OutgoingTransfer(TransferHeader header, LongSupplier fileBytes, TransferWiring wiring) {
         this.header = header;
         this.fileBytes = fileBytes;
-        this.nanoClock = nanoClock;
-        this.group = group;
-        this.startedNanos = nanoClock.getAsLong();
+        this.wiring = wiring;
+        this.startedNanos = wiring.nowNanos();
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
     }
 
@@ -77,7 +72,7 @@ public final class OutgoingTransfer implements Transfer {
         return notes;
     }
 
-    public void note(List<String> sentences) {
+    void note(List<String> sentences) {
         notes = sentences;
     }
 
@@ -102,7 +97,7 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public Duration elapsed() {
-        return Duration.ofNanos(Math.min(endNanos, nanoClock.getAsLong()) - startedNanos);
+        return Duration.ofNanos(Math.min(endNanos, wiring.nowNanos()) - startedNanos);
     }
 
     @Override
@@ -140,12 +135,12 @@ public final class OutgoingTransfer implements Transfer {
     @Override
     public void limit(long bitsPerSecond) {
         long limit = SendOptions.requireLimit(bitsPerSecond);
-        group.accept(new GroupCommand.ChangeTransfers((directory, now) -> directory.limit(now, header.id(), limit)));
+        wiring.enqueue((coordinator, now) -> coordinator.limit(now, header.id(), limit));
     }
 
     @Override
     public void cancel(String reason) {
-        group.accept(new GroupCommand.ChangeTransfers((directory, now) -> directory.end(now, header.id(), reason)));
+        wiring.enqueue((coordinator, now) -> coordinator.end(now, header.id(), reason));
     }
 
     /** Why it is over; empty while it is not. */
@@ -234,7 +229,7 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     void fail(String reason) {
-        endNanos = nanoClock.getAsLong();
+        endNanos = wiring.nowNanos();
         endReason = reason;
         progress = over(progress);
         result.completeExceptionally(
@@ -242,7 +237,7 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     private void complete(TransferOutcome outcome, String reason) {
-        endNanos = nanoClock.getAsLong();
+        endNanos = wiring.nowNanos();
         endReason = reason;
         result.complete(new TransferResult(
                 id(), fileBytes.getAsLong(), elapsed(), bytesSent, RecipientResults.results(outcome, reason)));

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes plans for all nodes of this JVM on one thread, which ends when there is nothing to plan. */
-public final class PlannerThread {
+final class PlannerThread {
     private static final int IDLE_SECONDS = 1;
     private static final ExecutorService THREAD = thread();
 
@@ -29,7 +29,7 @@ public final class PlannerThread {
     }
 
     /** @param done is called on the thread that made the plan, with the fault if it failed */
-    public static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
+    static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
         THREAD.execute(() -> {
             RuntimeException fault = null;
             try {

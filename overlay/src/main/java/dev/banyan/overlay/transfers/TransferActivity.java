@@ -20,7 +20,7 @@ public final class TransferActivity {
      * @param duplicateBytes of these, what was here already
      * @param rejectedChunks chunks that came with a wrong digest
      */
-    public record Figures(Duration idle, long receivedBytes, long duplicateBytes, long rejectedChunks) {}
+    public record Metrics(Duration idle, long receivedBytes, long duplicateBytes, long rejectedChunks) {}
 
     private static final TransferStats NOTHING = new TransferStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
@@ -69,12 +69,12 @@ public final class TransferActivity {
         return entry.figures().map(TransferSnapshot::verifiedBytes).orElse(0L);
     }
 
-    Figures figures() {
+    Metrics metrics() {
         long now = nanoClock.getAsLong();
         long idleNanos = advancedNanos.values().stream()
                 .mapToLong(advanced -> now - advanced)
                 .max()
                 .orElse(0);
-        return new Figures(Duration.ofNanos(idleNanos), receivedBytes, duplicateBytes, rejectedChunks);
+        return new Metrics(Duration.ofNanos(idleNanos), receivedBytes, duplicateBytes, rejectedChunks);
     }
 }

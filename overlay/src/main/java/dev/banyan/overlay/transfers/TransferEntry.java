@@ -140,7 +140,7 @@ record TransferEntry(
     }
 
     /** How far each receiver is; none at other nodes than the source. */
-    List<RecipientStatus> receivers() {
+    List<RecipientStatus> recipients() {
         return results.map(known ->
                         RecipientResults.stands(fileBytes(), known, isOver(), detail.isEmpty() ? "finished" : detail))
                 .orElse(List.of());

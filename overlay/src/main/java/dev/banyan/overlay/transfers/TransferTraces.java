@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * This node's parts in the traces of one group's transfers. A transfer is traced if its source traces it; a member that does not passes on
  * what it was told. Any thread.
  */
-public final class TransferTraces {
+final class TransferTraces {
     /** A part, which members that come late hear of after its end too. */
     private static final class Own {
         final TransferTracer.Part part;
@@ -38,29 +38,29 @@ public final class TransferTraces {
     /** Null while nobody traces here. */
     private volatile @Nullable TransferTracer tracer;
 
-    public TransferTraces(String node, String group) {
+    TransferTraces(String node, String group) {
         this.node = node;
         this.group = group;
     }
 
     /** What begins from now on is traced so. */
-    public void by(TransferTracer how) {
+    public void use(TransferTracer how) {
         tracer = how;
     }
 
     /** The application that calls now. */
-    public TransferTracer.Caller caller() {
+    TransferTracer.Caller caller() {
         TransferTracer present = tracer;
         return present == null ? TransferTracer.Caller.NOBODY : present.caller();
     }
 
     /** This node sends something. The second call for a transfer does nothing. */
-    public void sends(TransferHeader header) {
+    void sends(TransferHeader header) {
         begin(header, Optional.empty());
     }
 
     /** This node takes part in a transfer of which a neighbour has told it, and of its own part if it has one; perhaps again. */
-    public void takes(TransferHeader header, Optional<String> toldBy) {
+    public void receives(TransferHeader header, Optional<String> toldBy) {
         if (toldBy.isPresent()) {
             begin(header, toldBy);
         }
@@ -84,7 +84,7 @@ public final class TransferTraces {
     }
 
     /** The message, which names this node's part if it announces a transfer in which it has one. */
-    public TransferMessage traced(TransferMessage message) {
+    TransferMessage traced(TransferMessage message) {
         if (tracer == null || !(message instanceof TransferMessage.Announce announce)) {
             return message;
         }
@@ -96,7 +96,7 @@ public final class TransferTraces {
     }
 
     /** There are new figures. */
-    public synchronized void advanced(TransferId id, TransferSnapshot now) {
+    synchronized void advanced(TransferId id, TransferSnapshot now) {
         Own own = parts.get(id);
         if (own == null || own.ended) {
             return;
@@ -118,7 +118,7 @@ public final class TransferTraces {
     }
 
     /** It is known how the transfer ended here, or will never be. */
-    public synchronized void ended(TransferId id, TransferStatus status) {
+    synchronized void ended(TransferId id, TransferStatus status) {
         Own own = parts.get(id);
         if (own != null && !own.ended) {
             own.ended = true;
@@ -127,7 +127,7 @@ public final class TransferTraces {
     }
 
     /** What this node would send never began. Nothing if it did, and its end is known. */
-    public synchronized void refused(TransferHeader header, String reason) {
+    synchronized void refused(TransferHeader header, String reason) {
         Own own = parts.get(header.id());
         if (own != null && !own.ended) {
             ended(header.id(), failed(header, reason));
@@ -160,7 +160,7 @@ public final class TransferTraces {
     }
 
     /** Nobody hears of the transfer from this node any more. */
-    public synchronized void forget(TransferId id) {
+    synchronized void forget(TransferId id) {
         parts.remove(id);
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.Group;
-import dev.banyan.overlay.group.GroupLoop;
+import dev.banyan.overlay.group.GroupContext;
 
 /** A fault of the program that tests bring about. */
 public final class CoreFault {
@@ -9,8 +9,8 @@ public final class CoreFault {
 
     /** The core of that group throws at this node, as soon as its event loop comes to it. */
     public static void in(Group group, String message) {
-        GroupLoop loop = ((GroupMember) group).loop();
-        loop.later(() -> loop.tell((core, now) -> {
+        GroupContext context = ((GroupMember) group).context();
+        context.later(() -> context.tell((core, now) -> {
             throw new IllegalStateException(message);
         }));
     }

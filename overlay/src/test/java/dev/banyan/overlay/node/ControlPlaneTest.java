@@ -73,7 +73,7 @@ class ControlPlaneTest {
             party.awaitBegun(chain.get(2), 0.05);
             var former = downed.system();
             CompletableFuture<ActorSystem<?>> followed = new CompletableFuture<>();
-            downed.member("g").onEvent(event -> {
+            downed.member("g").eventLog().onEvent(event -> {
                 if (event instanceof OverlayEvent.ControlLost) {
                     CompletableFuture.runAsync(() -> downed.followControl(followed::complete));
                 }

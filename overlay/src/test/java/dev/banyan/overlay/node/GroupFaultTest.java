@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A fault of the program ends a group at one node: the node joins it again by itself. */
 class GroupFaultTest {
     private static final int FILE_BYTES = 6_000_000;
-    private static final String BEGIN_ANEW = "begin this anew";
+    private static final String INTERRUPTED = "which rejoins automatically; try again";
 
     @TempDir
     Path directory;
@@ -98,12 +98,12 @@ class GroupFaultTest {
             assertThat(underWay.completion())
                     .failsWithin(SOON)
                     .withThrowableThat()
-                    .withMessageContaining(BEGIN_ANEW);
-            assertThat(subscription).failsWithin(SOON).withThrowableThat().withMessageContaining(BEGIN_ANEW);
+                    .withMessageContaining(INTERRUPTED);
+            assertThat(subscription).failsWithin(SOON).withThrowableThat().withMessageContaining(INTERRUPTED);
             assertThat(publisher.publish("too late"))
                     .failsWithin(SOON)
                     .withThrowableThat()
-                    .withMessageContaining(BEGIN_ANEW);
+                    .withMessageContaining(INTERRUPTED);
             awaitRebuilt(group);
             join(group.awaitMembers(2, SOON));
             Path second = nodes.file("second.bin", 100_000);

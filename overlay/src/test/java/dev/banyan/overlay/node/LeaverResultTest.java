@@ -36,7 +36,7 @@ class LeaverResultTest {
     }
 
     private static void whenReceived(Group group, Runnable action) {
-        ((GroupMember) group).onReceived(file -> action.run());
+        ((GroupMember) group).history().onReceived(file -> action.run());
     }
 
     /** Every other one goes out with its announcement. */

@@ -7,29 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
-import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
-import dev.banyan.overlay.fetch.FetchResources;
-import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.group.GroupCommand;
-import dev.banyan.overlay.group.GroupHost;
-import dev.banyan.overlay.group.GroupSettings;
-import dev.banyan.overlay.member.MemberLabels;
 import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.state.QuestionDesk;
-import dev.banyan.overlay.state.Tables;
 import dev.banyan.tree.config.Section;
-import dev.banyan.tree.protocol.NodeId;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,38 +28,20 @@ class FileSenderTest {
     @Test
     void aFileThatIsSentWhileTheGroupEndsIsClosedAndFails() throws Exception {
         DiskPool disk = new DiskPool(new DiskPoolSettings(1, false, 1), "a");
-        TransferFactory transfers = new TransferFactory(
-                null, disk, null, null, null, null, PartialCopyCleaner.NONE, null, null, Set.of(), System::nanoTime);
-        GroupHost host = new GroupHost(
-                new NodeId("a", 17, "127.0.0.1:1"),
-                "127.0.0.1:2",
-                null,
-                transfers,
-                new FetchResources(OriginSettings.defaults(), "a"),
-                GroupSettings.from(Section.at(ConfigFactory.load(), "banyan")),
-                new AtomicLong(),
-                new AtomicInteger(),
-                null,
-                (group, event) -> {},
-                false,
-                System::nanoTime);
-        CompletableFuture<String> ended = new CompletableFuture<>();
-        List<GroupCommand> unheard = new ArrayList<>();
+        Section bulk = Section.at(ConfigFactory.load(), "banyan").section("bulk");
+        FakeGroup group = new FakeGroup();
+        TransferWiring wiring =
+                group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, System::nanoTime));
+        List<GroupTransfers.Sending> submitted = new ArrayList<>();
         FileSender sender = new FileSender(
-                "g",
-                host,
-                command -> {
-                    ended.complete("this node has left the group");
-                    unheard.add(command);
-                },
-                () -> 1,
-                new MemberLabels(new Tables("g", 1000, (table, value) -> new CompletableFuture<>())),
-                new TransferTraces("a", "g"),
-                new ReleaseStamps(new QuestionDesk(1000, null), name -> 0),
-                ended);
+                wiring,
+                (send, content, limit) -> submitted.add(send),
+                new TwoMembers(),
+                new ReleaseStamps(new QuestionDesk(1000, null), name -> 0));
 
         Transfer transfer =
                 sender.send(Files.writeString(directory.resolve("file"), "content"), SendOptions.defaults());
+        group.end();
 
         assertThat(transfer.completion())
                 .failsWithin(SOON)
@@ -79,8 +49,19 @@ class FileSenderTest {
                 .withMessageContaining("this node has left the group");
         disk.close();
         assertThat(disk.awaitEnd(SOON)).isTrue();
-        assertThatThrownBy(() ->
-                        ((GroupCommand.SendFile) unheard.get(0)).file().file().readAll())
-                .hasCauseInstanceOf(ClosedChannelException.class);
+        group.runTasks();
+        assertThatThrownBy(() -> submitted.get(0).file().readAll()).hasCauseInstanceOf(ClosedChannelException.class);
+    }
+
+    private static final class TwoMembers implements FileSender.Members {
+        @Override
+        public int count() {
+            return 2;
+        }
+
+        @Override
+        public List<String> resolve(List<String> recipients) {
+            return recipients;
+        }
     }
 }

@@ -1,6 +1,9 @@
 package dev.banyan.dist.architecture;
 
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -14,6 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each package knows only those named here; the list is the architecture page's picture of the packages, line by line. */
 class PackageDirectionTest {
     private static final JavaClasses PRODUCT = Product.classes();
+
+    private static final List<String> FEATURES = List.of(
+            "overlay.transfers..", "overlay.fetch..", "overlay.release..", "overlay.topic..", "overlay.state..");
 
     /** @param knows packages of Banyan that {@code name} may use besides itself; {@code ..} includes those below */
     record Part(String name, List<String> knows) {
@@ -106,7 +112,18 @@ class PackageDirectionTest {
                         "tree.protocol",
                         "tree.config"),
                 Part.of("overlay.release.core", "overlay.bulk.transfer"),
-                Part.of("overlay.release", "overlay..", "tree.."),
+                Part.of(
+                        "overlay.release",
+                        "overlay",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.group",
+                        "overlay.hook",
+                        "overlay.release.core",
+                        "overlay.state",
+                        "tree.config",
+                        "tree.protocol"),
                 Part.of("overlay.hook", "overlay.bulk.disk", "overlay.bulk.transfer", "tree.config", "tree.protocol"),
                 Part.of(
                         "overlay.group.core",
@@ -117,12 +134,68 @@ class PackageDirectionTest {
                         "overlay.state.core",
                         "tree.attach",
                         "tree.protocol"),
-                Part.of("overlay.group", "overlay..", "tree.."),
-                Part.of("overlay.group.events", "overlay..", "tree.."),
-                Part.of("overlay.group.survey", "overlay..", "tree.."),
-                Part.of("overlay.member", "overlay..", "tree.."),
-                Part.of("overlay.transfers", "overlay..", "tree.."),
-                Part.of("overlay.fetch", "overlay..", "tree.."),
+                Part.of(
+                        "overlay.group",
+                        "overlay",
+                        "overlay.bulk",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.transfer",
+                        "overlay.group..",
+                        "overlay.link..",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.membership",
+                        "overlay.state",
+                        "overlay.state.core",
+                        "overlay.topic",
+                        "tree.."),
+                Part.of("overlay.group.events", "overlay", "overlay.live.core", "tree.protocol", "tree.attach"),
+                Part.of("overlay.group.survey", "overlay", "overlay.link", "overlay.membership", "tree.."),
+                Part.of(
+                        "overlay.member",
+                        "overlay",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.fetch",
+                        "overlay.group..",
+                        "overlay.hook",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.membership",
+                        "overlay.recipients",
+                        "overlay.release",
+                        "overlay.state",
+                        "overlay.state.core",
+                        "overlay.topic",
+                        "overlay.transfers",
+                        "tree.."),
+                Part.of(
+                        "overlay.transfers",
+                        "overlay",
+                        "overlay.bulk..",
+                        "overlay.group",
+                        "overlay.group.core",
+                        "overlay.group.events",
+                        "overlay.link..",
+                        "overlay.membership",
+                        "overlay.recipients",
+                        "overlay.release..",
+                        "tree.config",
+                        "tree.protocol"),
+                Part.of(
+                        "overlay.fetch",
+                        "overlay",
+                        "overlay.bulk",
+                        "overlay.bulk.coordinator",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.fetch..",
+                        "overlay.group",
+                        "overlay.group.core",
+                        "overlay.transfers",
+                        "tree.config",
+                        "tree.protocol"),
                 Part.of(
                         "overlay.live",
                         "overlay.group.core",
@@ -297,6 +370,38 @@ class PackageDirectionTest {
                 .should()
                 .onlyDependOnClassesThat(foreign().or(residesIn(part.name())).or(residesInAny(part.knows())))
                 .allowEmptyShould(true)
+                .check(PRODUCT);
+    }
+
+    @Test
+    void featuresReachTheGroupOnlyThroughItsContext() {
+        noClasses()
+                .that(residesInAny(FEATURES))
+                .should()
+                .dependOnClassesThat(residesIn("overlay.group")
+                        .and(nameMatching(
+                                        ".*[.](GroupContext|GroupHost|GroupSettings|TransferFeature|Callbacks|DataAddress)([$].*)?")
+                                .negate()))
+                .check(PRODUCT);
+    }
+
+    @Test
+    void theGroupUsesOnlyTheCoresCodecsAndSettingsOfFeatures() {
+        noClasses()
+                .that(residesIn("overlay.group.."))
+                .should()
+                .dependOnClassesThat(residesInAny(FEATURES)
+                        .or(residesIn("overlay.bulk"))
+                        .and(residesIn("overlay.state.core").negate())
+                        .and(nameMatching(".*(Settings|JacksonModule)").negate()))
+                .check(PRODUCT);
+    }
+
+    @Test
+    void theLibrarysPackagesHaveNoCycles() {
+        slices().matching(Product.PACKAGE + ".overlay.(**)")
+                .should()
+                .beFreeOfCycles()
                 .check(PRODUCT);
     }
 

@@ -225,11 +225,12 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public Optional<TransferMembers> members(String id) {
         TransferId transfer = TransferId.parse(id);
-        return group.transfer(transfer)
+        return group.history()
+                .transfer(transfer)
                 .map(status -> new TransferMembers(
                         transfer(status),
                         status.source().equals(node.name())
-                                ? group.receivers(transfer).stream()
+                                ? group.history().recipients(transfer).stream()
                                         .map(r -> new TransferMembers.Member(
                                                 r.member(),
                                                 r.state().name(),
@@ -255,7 +256,7 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
         return sent.remember(
-                group.sendWithWarnings(file, name, options),
+                group.sender().sendWithWarnings(file, name, options),
                 file.toString(),
                 name.orElse(String.valueOf(file.getFileName())),
                 options);
@@ -296,7 +297,8 @@ final class NodeAdmin implements AdminBackend {
         return (members == 0 ? CompletableFuture.completedFuture(to) : toAny(to, members))
                 .thenCompose(chosen -> group.preload(uri, options, chosen))
                 .thenApply(transfer -> {
-                    String name = group.transfer(TransferId.parse(transfer.id()))
+                    String name = group.history()
+                            .transfer(TransferId.parse(transfer.id()))
                             .map(TransferStatus::fileName)
                             .orElse(String.valueOf(uri.getHost()));
                     return sent.remember(transfer, name + " from " + uri.getHost(), name, to);
@@ -408,7 +410,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<?> left() {
-        return group.stopped();
+        return group.lifecycle().stopped();
     }
 
     @Override

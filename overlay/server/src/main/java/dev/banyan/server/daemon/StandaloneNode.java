@@ -83,11 +83,11 @@ public final class StandaloneNode implements AutoCloseable {
                 node.trace(new OpenTelemetryTracer(export.openTelemetry()));
             }
             standalone.mirror =
-                    MirrorServer.start(server.mirror(), standalone.group, standalone.group::kept, node.origins());
+                    MirrorServer.start(server.mirror(), standalone.group, standalone.group::cached, node.origins());
             node.followControl(standalone::serveAdmin);
-            standalone.group.onReceived(StandaloneNode::logFile);
-            standalone.group.onTransferEnd(StandaloneNode::logEnd);
-            standalone.group.onEvent(StandaloneNode::logEvent);
+            standalone.group.history().onReceived(StandaloneNode::logFile);
+            standalone.group.history().onTransferEnd(StandaloneNode::logEnd);
+            standalone.group.eventLog().onEvent(StandaloneNode::logEvent);
             return standalone;
         } catch (RuntimeException e) {
             node.crash();

@@ -90,7 +90,8 @@ final class SubmittedTransfers {
         if (sentBytes >= RATE_SAMPLE_BYTES_MIN) {
             lastRate = sentBytes / (result.elapsed().toNanos() / 1e9);
         }
-        String early = group.transfer(TransferId.parse(result.id()))
+        String early = group.history()
+                .transfer(TransferId.parse(result.id()))
                 .filter(status -> status.outcome().equals(Optional.of(TransferStatus.Outcome.CANCELLED)))
                 .map(status -> " ended early, " + status.detail())
                 .orElse("");
@@ -138,11 +139,12 @@ final class SubmittedTransfers {
 
     /** Downloads are not registered here, but they are listed among the transfers and can be cancelled. */
     private Optional<SendReport> cancelFetch(TransferId id, String reason) {
-        Optional<TransferStatus> fetch = group.transfer(id)
+        Optional<TransferStatus> fetch = group.history()
+                .transfer(id)
                 .filter(status -> status.source().equals(nodeName) && status.state() == TransferStatus.State.RECEIVING);
         fetch.ifPresent(status -> {
             LOG.info("cancelling download {} of {} on request", id, status.fileName());
-            group.cancelFetch(id, reason);
+            group.fetches().cancel(id, reason);
         });
         return fetch.map(status -> new SendReport(
                 status.id(),

@@ -1,10 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -16,7 +13,7 @@ import java.util.Optional;
  * What a {@link GroupCore} asks of its host. The host carries out each call in order, and calls the core only after the call that led
  * here has returned. Tree links have numbers, which the core gives and never gives twice.
  */
-public interface GroupActions extends StateActions {
+public interface GroupActions {
     /** Sends over the control channel: at most once, in order per pair of nodes. */
     void mail(NodeId to, TreeMessage message);
 
@@ -48,43 +45,6 @@ public interface GroupActions extends StateActions {
 
     /** The tree changed at this node. */
     void changed(TreeEvent event);
-
-    /** This node takes part in a transfer from now on: makes {@link GroupCore#newTransfer} and runs it. */
-    void start(CoordinatorEffect.Start effect);
-
-    /** A transfer is refused: an announcement or a request beyond a bound or against the rules. */
-    void refused(CoordinatorEffect.Refused effect);
-
-    /**
-     * Dials a bulk link; answered by BulkLinkOpened or BulkLinkClosed.
-     *
-     * @param dataAddress where the peer accepts links, {@code host:port}, by the word of a peer
-     */
-    void openBulkLink(TransferId id, NodeId peer, String dataAddress);
-
-    /** Closes the bulk links of the transfer to the peer, open or being dialled. */
-    void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect);
-
-    /** Runs the job beside the event loop, since it may take seconds; {@link TransferCoordinator#planMade} is the answer. */
-    void makePlan(CoordinatorEffect.MakePlan effect);
-
-    /** Tells the transfer who is to push each stripe to this node. */
-    void planned(CoordinatorEffect.Planned effect);
-
-    /** Bounds what this node sends of the transfer from now on. */
-    void limited(CoordinatorEffect.Limited effect);
-
-    /** Ends the transfer at this node. */
-    void end(CoordinatorEffect.End effect);
-
-    /** At the source: {@link GroupCore#outcome} of the transfer has changed. */
-    void resultsChanged(CoordinatorEffect.ResultsChanged effect);
-
-    /** Fetches content from outside the group, and sends it to those members that ask for it. */
-    void fetchOrigin(CoordinatorEffect.FetchOrigin effect);
-
-    /** Looks whether this node keeps content that another member begins to fetch. */
-    void lookInStore(CoordinatorEffect.LookInStore effect);
 
     /** The node leaves: closes its publishers. {@link GroupCore#publishersClosed} follows when their last words are in the logs. */
     void closePublishers();

@@ -13,6 +13,7 @@ import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.overlay.live.core.LiveCore;
 import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.StateSettings;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node leaves its streams first, then its transfers, then the tree.
  * </ul>
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link GroupActions} out. Time is monotonic and never decreases.
+ * <p>A pure state machine: one thread, time and input in, calls to its {@link Host} out. Time is monotonic and never decreases.
  */
 public final class GroupCore {
     /**
@@ -64,11 +65,20 @@ public final class GroupCore {
             StateSettings state,
             Duration leaveTimeout) {}
 
+    /**
+     * Executes the core's effects.
+     *
+     * @param streams called once, when the first topic is used
+     */
+    public record Host(
+            GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {}
+
     private final NodeId self;
     private final Settings settings;
     private final Attachment attachment;
     private final TransferCoordinator directory;
     private final GroupActions actions;
+    private final StateActions stateActions;
     private final Supplier<StreamHost> streamHost;
     private final TreeLinks links = new TreeLinks();
     private final Departure departure;
@@ -94,23 +104,18 @@ public final class GroupCore {
      *
      * @param self this node as the group knows it
      * @param attachment its machine for the place in the tree
-     * @param streamHost makes what carries out the wishes of live streams; called once, when there are some
      */
-    public GroupCore(
-            Member self,
-            Attachment attachment,
-            Settings settings,
-            GroupActions actions,
-            Supplier<StreamHost> streamHost) {
+    public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
         this.settings = settings;
         this.attachment = attachment;
         this.directory = new TransferCoordinator(self, settings.directory());
-        this.actions = actions;
-        this.streamHost = streamHost;
+        this.actions = host.group();
+        this.stateActions = host.state();
+        this.streamHost = host.streams();
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
         this.treeEffects = new TreeEffects(this, links, actions);
-        this.transferEffects = new TransferEffects(this, links, actions);
+        this.transferEffects = new TransferEffects(this, links, actions, host.transfers());
     }
 
     // ---- what the host asks
@@ -130,7 +135,7 @@ public final class GroupCore {
         return directory.nextGrant(key);
     }
 
-    /** The core of a transfer that {@link GroupActions#start} begins. A receiver first hears what it has of the file. */
+    /** The core of a transfer that {@link TransferActions#start} begins. A receiver first hears what it has of the file. */
     public TransferCore newTransfer(CoordinatorEffect.Start start) {
         return start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
@@ -357,7 +362,7 @@ public final class GroupCore {
     private StateCore values() {
         StateCore there = state;
         if (there == null) {
-            there = new StateCore(self, settings.state(), actions);
+            there = new StateCore(self, settings.state(), stateActions);
             state = there;
             for (TreeLink link : links.all()) {
                 if (link.open) {

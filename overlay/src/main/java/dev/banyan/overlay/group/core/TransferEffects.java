@@ -5,16 +5,18 @@ import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;
 
-/** Carries out what the directory of transfers asks for: most of it is for the host. */
+/** Dispatches the effects of the transfer coordinator, most of them to the host. */
 final class TransferEffects implements CoordinatorEffect.Visitor {
     private final GroupCore group;
     private final TreeLinks links;
     private final GroupActions actions;
+    private final TransferActions transfers;
 
-    TransferEffects(GroupCore group, TreeLinks links, GroupActions actions) {
+    TransferEffects(GroupCore group, TreeLinks links, GroupActions actions, TransferActions transfers) {
         this.group = group;
         this.links = links;
         this.actions = actions;
+        this.transfers = transfers;
     }
 
     @Override
@@ -27,12 +29,12 @@ final class TransferEffects implements CoordinatorEffect.Visitor {
 
     @Override
     public void start(CoordinatorEffect.Start effect) {
-        actions.start(effect);
+        transfers.start(effect);
     }
 
     @Override
     public void refused(CoordinatorEffect.Refused effect) {
-        actions.refused(effect);
+        transfers.refused(effect);
     }
 
     /** Without an address the peer is the parent in the tree, unless that has changed since. */
@@ -44,7 +46,7 @@ final class TransferEffects implements CoordinatorEffect.Visitor {
                         .filter(l -> l.role == LinkRole.PARENT)
                         .map(l -> l.dataAddress));
         if (address.isPresent()) {
-            actions.openBulkLink(effect.id(), effect.peer(), address.get());
+            transfers.openBulkLink(effect.id(), effect.peer(), address.get());
         } else {
             group.bulkLinkFailed(effect.id(), effect.peer());
         }
@@ -52,42 +54,42 @@ final class TransferEffects implements CoordinatorEffect.Visitor {
 
     @Override
     public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        actions.closeBulkLinks(effect);
+        transfers.closeBulkLinks(effect);
     }
 
     @Override
     public void makePlan(CoordinatorEffect.MakePlan effect) {
-        actions.makePlan(effect);
+        transfers.makePlan(effect);
     }
 
     @Override
     public void planned(CoordinatorEffect.Planned effect) {
-        actions.planned(effect);
+        transfers.planned(effect);
     }
 
     @Override
     public void limited(CoordinatorEffect.Limited effect) {
-        actions.limited(effect);
+        transfers.limited(effect);
     }
 
     @Override
     public void end(CoordinatorEffect.End effect) {
-        actions.end(effect);
+        transfers.end(effect);
     }
 
     @Override
     public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        actions.resultsChanged(effect);
+        transfers.resultsChanged(effect);
     }
 
     @Override
     public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        actions.fetchOrigin(effect);
+        transfers.fetchOrigin(effect);
     }
 
     @Override
     public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        actions.lookInStore(effect);
+        transfers.lookInStore(effect);
     }
 
     @Override

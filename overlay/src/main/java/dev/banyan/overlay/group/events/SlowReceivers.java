@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Counts who was too slow for which topic. Names beyond a bound are counted together. One thread at a time. */
-public final class SlowReceivers {
+final class SlowReceivers {
     private record Key(String topic, String receiver, SlowPolicy policy) {}
 
     private final String self;
@@ -16,12 +16,12 @@ public final class SlowReceivers {
     private final Map<Key, Long> counts = new LinkedHashMap<>();
 
     /** @param self the node whose subscribers are cut off */
-    public SlowReceivers(String self, int namesMax) {
+    SlowReceivers(String self, int namesMax) {
         this.self = self;
         this.namesMax = namesMax;
     }
 
-    public void happened(OverlayEvent event) {
+    void happened(OverlayEvent event) {
         if (event instanceof OverlayEvent.ReceiverDemoted e) {
             count(new Key(e.topic(), e.receiver(), SlowPolicy.DEMOTE));
         } else if (event instanceof OverlayEvent.ReceiverBlocks e) {
@@ -37,7 +37,7 @@ public final class SlowReceivers {
     }
 
     /** In the order in which they were first too slow. */
-    public List<SlowReceiver> all() {
+    List<SlowReceiver> all() {
         return counts.entrySet().stream()
                 .map(entry -> new SlowReceiver(
                         entry.getKey().topic(),

@@ -3,9 +3,9 @@ package dev.banyan.overlay.group.survey;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -78,18 +78,18 @@ public final class Survey extends AbstractBehavior<Survey.Command> {
      * @return completes when all have answered or the time for it is over
      */
     public static CompletionStage<TreeSurvey> start(
-            ControlSystem system, String group, Optional<NodeId> root, List<NodeId> members, GroupSettings settings) {
-        int asked = Math.min(members.size(), settings.surveyLimit());
+            ControlSystem system,
+            String group,
+            Optional<NodeId> root,
+            List<NodeId> members,
+            int limit,
+            Duration timeout) {
+        int asked = Math.min(members.size(), limit);
         CompletableFuture<TreeSurvey> answer = new CompletableFuture<>();
         Question question = new Question(
-                group,
-                root,
-                members.subList(0, asked),
-                members.subList(asked, members.size()),
-                settings.surveyTimeout(),
-                answer);
+                group, root, members.subList(0, asked), members.subList(asked, members.size()), timeout, answer);
         system.launch(create(question));
-        Duration atMost = settings.surveyTimeout().plus(ControlSystem.ASK_TIMEOUT);
+        Duration atMost = timeout.plus(ControlSystem.ASK_TIMEOUT);
         return answer.orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -104,17 +104,16 @@ public final class Survey extends AbstractBehavior<Survey.Command> {
 
     /** Why a member has its place: the last change of it, or empty if it never had one. Fails if it does not answer in time. */
     public static CompletionStage<Optional<OverlayEvent>> explain(
-            ControlSystem system, String group, NodeId member, GroupSettings settings) {
+            ControlSystem system, String group, NodeId member, Duration timeout) {
         ActorRef<SurveyMail.Explain> describer = ActorRefResolver.get(system.system())
                 .resolveActorRef(GroupAddress.describerPath(system.system().name(), group, member));
         return AskPattern.<SurveyMail.Explain, SurveyMail.Explained>ask(
-                        describer, SurveyMail.Explain::new, settings.surveyTimeout(), system.scheduler())
+                        describer, SurveyMail.Explain::new, timeout, system.scheduler())
                 .handle((explained, failure) -> {
                     if (failure != null) {
                         throw new OverlayException(
-                                member.name() + " has not said why it has its place within "
-                                        + settings.surveyTimeout().toMillis()
-                                        + " ms: it may be dead or cut off, or run an earlier version of Banyan",
+                                member.name() + " did not respond within " + Durations.text(timeout)
+                                        + "; it may be down, unreachable or running an earlier version of Banyan",
                                 failure);
                     }
                     return Explanation.event(explained);

@@ -1,9 +1,8 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.ReceivedFile;
-import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -11,10 +10,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.events.EventHub;
-import dev.banyan.overlay.group.events.Journal;
-import dev.banyan.overlay.group.events.SlowReceivers;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,88 +21,65 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the API shows of one group: statuses of transfers, files that arrived, events of the tree. Any thread. */
-public final class TransferRegistry {
-    private static final Logger LOG = LoggerFactory.getLogger(TransferRegistry.class);
-
-    private static final String NOT_BACK = "an error interrupted it at this node, and nobody offered it afterwards";
+/** The status of a group's running and recent transfers on this node. It outlives the group's sessions. Any thread. */
+public final class TransferHistory {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferHistory.class);
+    private static final String NOT_RESUMED =
+            "an internal error interrupted it on this node, and no member offered it afterwards";
 
     private final int endedMax;
-    private final Journal journal;
-    private final SlowReceivers slow;
     private final Map<TransferId, TransferEntry> entries = new LinkedHashMap<>();
-    /** Those of others that a fault has interrupted and that have not begun again. */
+    /** Incoming transfers that an internal error has interrupted and that have not resumed. */
     private final Set<TransferId> interrupted = new LinkedHashSet<>();
 
-    private final OutcomeCounter ends = new OutcomeCounter();
-    private final TransferActivity pace;
+    private final OutcomeCounter outcomes = new OutcomeCounter();
+    private final TransferActivity activity;
     private final TransferTraces traces;
-    private final EventHub<OverlayEvent> events;
     private final EventHub<ReceivedFile> received;
     private final List<Consumer<ReceivedFile>> fileListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<TransferStatus>> endListeners = new CopyOnWriteArrayList<>();
-    private final List<Consumer<OverlayEvent>> eventListeners = new CopyOnWriteArrayList<>();
 
     /** @param nanoClock monotonic time */
-    public TransferRegistry(String self, String group, GroupSettings settings, LongSupplier nanoClock) {
-        int eventBuffer = settings.eventBuffer();
-        this.pace = new TransferActivity(nanoClock);
+    public TransferHistory(String self, String group, GroupSettings settings, LongSupplier nanoClock) {
+        this.activity = new TransferActivity(nanoClock);
         this.traces = new TransferTraces(self, group);
         this.endedMax = settings.directory().endedMax();
-        this.journal = new Journal(settings.journalSize());
-        this.slow = new SlowReceivers(self, settings.slowNames());
-        this.events = new EventHub<>(eventBuffer, count -> new OverlayEvent.Missed(Instant.now(), count), n -> {});
         this.received = new EventHub<>(
-                eventBuffer,
+                settings.eventBuffer(),
                 null,
-                n -> LOG.warn("a consumer of received files of group {} has missed {}: it is too slow", group, n));
+                n -> LOG.warn("a consumer of the received files of group {} is too slow and has missed {}", group, n));
     }
 
-    /** This node's parts in the traces of transfers. */
-    public TransferTraces traces() {
+    TransferTraces traces() {
         return traces;
     }
 
-    public EventHub<OverlayEvent> events() {
-        return events;
+    /** Traces the transfers that start from now on. */
+    public void traceWith(TransferTracer tracer) {
+        traces.use(tracer);
     }
 
-    /** Something happened to this node's place: kept, and handed to whoever listens. */
-    public synchronized void happened(OverlayEvent event) {
-        journal.add(event);
-        slow.happened(event);
-        events.publish(event);
-        eventListeners.forEach(listener -> listener.accept(event));
+    /** See {@link dev.banyan.overlay.Group#received}. */
+    public Source<ReceivedFile, NotUsed> received() {
+        return received.source();
     }
 
-    public void onEvent(Consumer<OverlayEvent> listener) {
-        eventListeners.add(listener);
-    }
-
-    public synchronized List<OverlayEvent> journal() {
-        return journal.events();
-    }
-
-    public synchronized List<SlowReceiver> slowReceivers() {
-        return slow.all();
-    }
-
-    public EventHub<ReceivedFile> received() {
-        return received;
-    }
-
+    /** Adds a listener for each verified file that differs from the previous one of its name. It is called on any thread and must not block. */
     public void onReceived(Consumer<ReceivedFile> listener) {
         fileListeners.add(listener);
     }
 
-    /** Calls with each transfer once it is known how it ended at this node, on some thread; must not block. */
+    /** Adds a listener for each transfer whose outcome on this node becomes known. It is called on any thread and must not block. */
     public void onTransferEnd(Consumer<TransferStatus> listener) {
         endListeners.add(listener);
     }
 
+    /** See {@link dev.banyan.overlay.Group#transfers}. */
     public synchronized List<TransferStatus> transfers() {
         return entries.values().stream().map(TransferEntry::status).toList();
     }
@@ -117,20 +90,20 @@ public final class TransferRegistry {
     }
 
     /** How far each receiver is, as the source knows; none at other nodes. */
-    public synchronized List<RecipientStatus> receivers(TransferId id) {
+    public synchronized List<RecipientStatus> recipients(TransferId id) {
         return Optional.ofNullable(entries.get(id))
-                .map(TransferEntry::receivers)
+                .map(TransferEntry::recipients)
                 .orElse(List.of());
     }
 
     /** How the transfers ended whose end is known, since this node joined the group. */
-    public synchronized OutcomeCounter.Counts transferEnds() {
-        return ends.counts();
+    public synchronized OutcomeCounter.Counts outcomeCounts() {
+        return outcomes.counts();
     }
 
     /** Whether the transfers advance. */
-    public synchronized TransferActivity.Figures transferPace() {
-        return pace.figures();
+    public synchronized TransferActivity.Metrics activity() {
+        return activity.metrics();
     }
 
     /** This node takes part in a transfer, perhaps again. */
@@ -142,7 +115,7 @@ public final class TransferRegistry {
             return;
         }
         entries.put(header.id(), TransferEntry.begun(header, source, directory));
-        pace.begun(header.id());
+        activity.begun(header.id());
         forgetEnded();
     }
 
@@ -193,7 +166,7 @@ public final class TransferRegistry {
 
     /** More is known of the receivers of a transfer of this node. */
     synchronized void results(TransferId id, TransferOutcome known) {
-        pace.heard(id);
+        activity.heard(id);
         change(id, entry -> {
             TransferEntry next = entry.with(known);
             return known.complete() && entry.state() == TransferStatus.State.SENDING ? next.completed() : next;
@@ -223,7 +196,7 @@ public final class TransferRegistry {
 
     /** Whatever was interrupted and has not begun again is over. */
     public synchronized void interruptionOver() {
-        List.copyOf(interrupted).forEach(id -> ended(id, NOT_BACK));
+        List.copyOf(interrupted).forEach(id -> ended(id, NOT_RESUMED));
         interrupted.clear();
     }
 
@@ -234,9 +207,9 @@ public final class TransferRegistry {
         }
         TransferEntry after = how.apply(before);
         entries.put(id, after);
-        pace.changed(before, after);
+        activity.changed(before, after);
         if (before.outcome().isEmpty() && after.outcome().isPresent()) {
-            ends.count(after.source(), after.outcome().get());
+            outcomes.count(after.source(), after.outcome().get());
             TransferStatus status = after.status();
             traces.ended(id, status);
             endListeners.forEach(listener -> listener.accept(status));
@@ -264,7 +237,6 @@ public final class TransferRegistry {
         synchronized (this) {
             entries.forEach((id, entry) -> traces.ended(id, entry.status()));
         }
-        events.close();
         received.close();
     }
 }

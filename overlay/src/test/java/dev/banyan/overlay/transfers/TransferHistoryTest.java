@@ -29,7 +29,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TransferRegistryTest {
+class TransferHistoryTest {
     private static final NodeId SOURCE = new NodeId("a", 17, "127.0.0.1:1");
     private static final TransferHeader HEADER = new TransferHeader(
             new TransferId("a", 17, 1),
@@ -41,8 +41,8 @@ class TransferRegistryTest {
             1);
 
     private long nanos;
-    private final TransferRegistry view =
-            new TransferRegistry("b", "g", GroupSettings.from(Section.at(ConfigFactory.load(), "banyan")), () -> nanos);
+    private final TransferHistory history =
+            new TransferHistory("b", "g", GroupSettings.from(Section.at(ConfigFactory.load(), "banyan")), () -> nanos);
 
     private static TransferSnapshot verified(long bytes) {
         TransferStats stats = new TransferStats(0, 400, 30, 0, 2, 0, 0, 0, 0);
@@ -66,10 +66,10 @@ class TransferRegistryTest {
 
     @Test
     void theStatusOfATransferHasWhatWasCountedOfIt() {
-        view.started(HEADER, false, Optional.empty());
-        view.snapshot(HEADER.id(), verified(300));
+        history.started(HEADER, false, Optional.empty());
+        history.snapshot(HEADER.id(), verified(300));
 
-        assertThat(view.transfers())
+        assertThat(history.transfers())
                 .singleElement()
                 .returns(400L, TransferStatus::bytesReceived)
                 .returns(30L, TransferStatus::duplicateBytes)
@@ -79,39 +79,39 @@ class TransferRegistryTest {
 
     @Test
     void tellsForHowLongATransferHasNotAdvancedAndWhatAllBrought() {
-        assertThat(view.transferPace()).isEqualTo(new TransferActivity.Figures(Duration.ZERO, 0, 0, 0));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0));
         nanos = 10;
-        view.started(HEADER, false, Optional.empty());
+        history.started(HEADER, false, Optional.empty());
         nanos = 15;
-        view.snapshot(HEADER.id(), verified(300));
+        history.snapshot(HEADER.id(), verified(300));
         nanos = 22;
-        view.snapshot(HEADER.id(), verified(300));
-        assertThat(view.transferPace()).isEqualTo(new TransferActivity.Figures(Duration.ofNanos(7), 400, 30, 2));
+        history.snapshot(HEADER.id(), verified(300));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2));
 
-        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
-        assertThat(view.transferPace().idle()).isZero();
+        history.stateChanged(HEADER.id(), new MemberState.Verified(), false);
+        assertThat(history.activity().idle()).isZero();
 
-        view.started(HEADER, false, Optional.empty());
-        view.snapshot(HEADER.id(), verified(300));
-        assertThat(view.transferPace().receivedBytes())
+        history.started(HEADER, false, Optional.empty());
+        history.snapshot(HEADER.id(), verified(300));
+        assertThat(history.activity().receivedBytes())
                 .as("with what came again after an error")
                 .isEqualTo(800);
     }
 
     @Test
     void aTransferAdvancesAtItsSourceWhenThereIsNewsOfAReceiver() {
-        view.started(HEADER, true, Optional.empty());
+        history.started(HEADER, true, Optional.empty());
         nanos = 5;
-        view.results(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
+        history.results(HEADER.id(), outcome(false, List.of(), receiving("c", 1)));
         nanos = 8;
-        view.snapshot(HEADER.id(), verified(0));
-        assertThat(view.transferPace().idle()).isEqualTo(Duration.ofNanos(3));
+        history.snapshot(HEADER.id(), verified(0));
+        assertThat(history.activity().idle()).isEqualTo(Duration.ofNanos(3));
     }
 
     @Test
     void aSourceTellsHowFarItsReceiversAre() {
-        view.started(HEADER, true, Optional.empty());
-        view.results(HEADER.id(), outcome(false, List.of("b"), receiving("c", 1 << 19)));
+        history.started(HEADER, true, Optional.empty());
+        history.results(HEADER.id(), outcome(false, List.of("b"), receiving("c", 1 << 19)));
 
         assertThat(only().outcome()).isEmpty();
         assertThat(only().receivers())
@@ -119,7 +119,7 @@ class TransferRegistryTest {
                         .returns(2, TransferProgress::members)
                         .returns(1, TransferProgress::verified)
                         .returns((1L << 20) + (1 << 19), TransferProgress::verifiedBytes));
-        assertThat(view.receivers(HEADER.id()))
+        assertThat(history.recipients(HEADER.id()))
                 .containsExactly(
                         new RecipientStatus("b", RecipientStatus.State.VERIFIED, 1 << 20, ""),
                         new RecipientStatus("c", RecipientStatus.State.RECEIVING, 1 << 19, ""));
@@ -132,27 +132,27 @@ class TransferRegistryTest {
         assertThat(ended(outcome(true, List.of()))).isEqualTo(Outcome.NOBODY);
         assertThat(ended(outcome(false, List.of("b"), receiving("c", 7)))).isEqualTo(Outcome.CANCELLED);
         assertThat(only().detail()).isEqualTo("the end");
-        assertThat(view.receivers(HEADER.id()).get(1))
+        assertThat(history.recipients(HEADER.id()).get(1))
                 .returns(RecipientStatus.State.CANCELLED, RecipientStatus::state)
                 .returns(7L, RecipientStatus::verifiedBytes);
-        assertThat(view.transferEnds().sent())
+        assertThat(history.outcomeCounts().sent())
                 .containsEntry(Outcome.COMPLETE, 1L)
                 .containsEntry(Outcome.CANCELLED, 1L)
                 .containsEntry(Outcome.FAILED, 0L);
     }
 
     private Outcome ended(TransferOutcome known) {
-        view.started(HEADER, true, Optional.empty());
-        view.results(HEADER.id(), known);
-        view.ended(HEADER.id(), "the end");
+        history.started(HEADER, true, Optional.empty());
+        history.results(HEADER.id(), known);
+        history.ended(HEADER.id(), "the end");
         return only().outcome().orElseThrow();
     }
 
     @Test
     void aMemberThatComesLateHasNotFailedWhileItIsAtIt() {
-        view.started(HEADER, true, Optional.empty());
-        view.results(HEADER.id(), outcome(true, List.of("b")));
-        view.results(HEADER.id(), outcome(false, List.of("b"), receiving("late", 1)));
+        history.started(HEADER, true, Optional.empty());
+        history.results(HEADER.id(), outcome(true, List.of("b")));
+        history.results(HEADER.id(), outcome(false, List.of("b"), receiving("late", 1)));
 
         assertThat(only().outcome()).contains(Outcome.COMPLETE);
         assertThat(only().receivers()).map(TransferProgress::members).contains(2);
@@ -161,25 +161,25 @@ class TransferRegistryTest {
     @Test
     void aReceiverTellsWhetherItHasTheFileAfterTheEnd() {
         List<TransferStatus> ends = new ArrayList<>();
-        view.onTransferEnd(ends::add);
+        history.onTransferEnd(ends::add);
 
-        view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Verified(), false);
-        view.ended(HEADER.id(), "finished");
+        history.started(HEADER, false, Optional.empty());
+        history.stateChanged(HEADER.id(), new MemberState.Verified(), false);
+        history.ended(HEADER.id(), "finished");
         assertThat(only())
                 .returns(State.ENDED, TransferStatus::state)
                 .returns(Optional.of(Outcome.COMPLETE), TransferStatus::outcome)
                 .returns(1L << 20, TransferStatus::verifiedBytes);
 
-        view.started(HEADER, false, Optional.empty());
-        view.ended(HEADER.id(), "cancelled by an operator at a");
+        history.started(HEADER, false, Optional.empty());
+        history.ended(HEADER.id(), "cancelled by an operator at a");
         assertThat(only())
                 .returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome)
                 .returns("cancelled by an operator at a", TransferStatus::detail);
 
-        view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Failed("no space"), false);
-        view.ended(HEADER.id(), "finished");
+        history.started(HEADER, false, Optional.empty());
+        history.stateChanged(HEADER.id(), new MemberState.Failed("no space"), false);
+        history.ended(HEADER.id(), "finished");
         assertThat(only())
                 .returns(Optional.of(Outcome.FAILED), TransferStatus::outcome)
                 .returns("no space", TransferStatus::detail);
@@ -191,10 +191,10 @@ class TransferRegistryTest {
 
     @Test
     void aFaultEndsWhatThisNodeSends() {
-        view.started(HEADER, true, Optional.empty());
+        history.started(HEADER, true, Optional.empty());
 
-        view.interrupted("send it again");
-        view.started(HEADER, false, Optional.empty());
+        history.interrupted("send it again");
+        history.started(HEADER, false, Optional.empty());
 
         assertThat(only())
                 .as("though others still pass it on")
@@ -204,10 +204,10 @@ class TransferRegistryTest {
 
     @Test
     void theHookOfThisNodeIsToldThoughTheTransferIsOver() {
-        view.started(HEADER, false, Optional.empty());
-        view.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)), false);
-        view.ended(HEADER.id(), "finished");
-        view.stateChanged(
+        history.started(HEADER, false, Optional.empty());
+        history.stateChanged(HEADER.id(), new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)), false);
+        history.ended(HEADER.id(), "finished");
+        history.stateChanged(
                 HEADER.id(),
                 new MemberState.Verified(Optional.of(HookRun.ended(3, List.of("no such service")))),
                 false);
@@ -219,21 +219,21 @@ class TransferRegistryTest {
 
     @Test
     void aFileOfOthersMayBeginAgainAfterAFault() {
-        view.started(HEADER, false, Optional.empty());
+        history.started(HEADER, false, Optional.empty());
 
-        view.interrupted("");
+        history.interrupted("");
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
-        view.started(HEADER, false, Optional.empty());
-        view.interruptionOver();
+        history.started(HEADER, false, Optional.empty());
+        history.interruptionOver();
         assertThat(only()).returns(State.RECEIVING, TransferStatus::state);
 
-        view.interrupted("");
-        view.interruptionOver();
+        history.interrupted("");
+        history.interruptionOver();
         assertThat(only()).returns(Optional.of(Outcome.CANCELLED), TransferStatus::outcome);
     }
 
     private TransferStatus only() {
-        return view.transfers().get(0);
+        return history.transfers().get(0);
     }
 
     private static TransferOutcome outcome(boolean complete, List<String> verified, ResultEntry... others) {
@@ -242,7 +242,7 @@ class TransferRegistryTest {
                 verified.size() + others.length,
                 verified.size(),
                 complete,
-                verified.stream().map(TransferRegistryTest::node).toList(),
+                verified.stream().map(TransferHistoryTest::node).toList(),
                 List.of(others),
                 List.of(),
                 Optional.empty(),

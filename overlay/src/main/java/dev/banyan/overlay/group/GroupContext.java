@@ -1,0 +1,71 @@
+package dev.banyan.overlay.group;
+
+import dev.banyan.overlay.group.core.GroupCore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A feature's access to one session of a group. The group's state is confined to one event loop: {@link #later}, {@link #enqueue} and
+ * {@link #ask} get there from any thread, and {@link #tell} passes input to the core from there. A task that throws fails the session, and the
+ * node rejoins the group with a new one.
+ */
+public interface GroupContext {
+    /** The reason for failing a request after this node has left the group. */
+    String LEFT = "this node has left the group";
+
+    /** The reason for failing a request after the event loop has stopped. */
+    String STOPPED = "this node has stopped";
+
+    /** The reason for failing the requests of a session that an internal error has ended. */
+    String INTERRUPTED = "an internal error interrupted the group on this node, which rejoins automatically; try again";
+
+    /** An input for the core. */
+    @FunctionalInterface
+    interface CoreInput {
+        void apply(GroupCore core, long nowNanos);
+    }
+
+    /** The name of the group. Any thread. */
+    String name();
+
+    /** This node's identity, settings and links. Any thread. */
+    GroupHost host();
+
+    /**
+     * Runs a task on the event loop. Any thread.
+     *
+     * @return false if the node has stopped, so that the task will not run
+     */
+    boolean later(Runnable task);
+
+    /** Runs a task on the event loop after a delay. On the event loop. */
+    void later(Duration delay, Runnable task);
+
+    /**
+     * Runs an application's command on the event loop, in order with its other commands and with leaving. Unlike {@link #later}, the command
+     * waits while the node is rejoining or replacing its ActorSystem. Any thread.
+     */
+    void enqueue(Runnable command);
+
+    /**
+     * Runs a query on the event loop. Any thread.
+     *
+     * @param query completes its argument, immediately or later
+     * @return fails with an {@link dev.banyan.overlay.OverlayException} if the node has stopped or the query throws
+     */
+    <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query);
+
+    /** Passes an input to the core, after the one that it is processing. Does nothing once the session is over. On the event loop. */
+    void tell(CoreInput input);
+
+    /** The core, for read-only queries. On the event loop. */
+    GroupCore core();
+
+    /** Whether the session has ended. On the event loop. */
+    boolean isOver();
+
+    /** Completes, with a reason for users, when nothing of the session runs any more. Any thread. */
+    CompletionStage<String> ended();
+}

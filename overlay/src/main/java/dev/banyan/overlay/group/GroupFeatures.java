@@ -1,0 +1,26 @@
+package dev.banyan.overlay.group;
+
+import dev.banyan.overlay.state.core.StateActions;
+import dev.banyan.overlay.state.core.StateMessage;
+
+/** The features of one session, as its event loop calls them. */
+public interface GroupFeatures {
+    /** Creates the features of each session. */
+    @FunctionalInterface
+    interface Factory<F extends GroupFeatures> {
+        /** @param group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used before this returns */
+        F create(GroupContext group, StateLinks links);
+    }
+
+    /** Sends the messages of the state protocol over tree links. On the event loop. */
+    @FunctionalInterface
+    interface StateLinks {
+        void send(int link, StateMessage message);
+    }
+
+    /** Runs the transfers. */
+    TransferFeature transfers();
+
+    /** Receives changes of replicated state, queries and responses. */
+    StateActions state();
+}

@@ -1,0 +1,280 @@
+package dev.banyan.overlay.group;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.group.events.GroupEvents;
+import dev.banyan.overlay.membership.ControlChannel;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's membership in one group, from joining to leaving. When an internal error ends a {@link GroupSession}, the node rejoins with a new
+ * one after a backoff. Any thread.
+ *
+ * @param <F> the features of a session
+ */
+public final class GroupLifecycle<F extends GroupFeatures> {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
+
+    /** A session that lasts this long is stable. By then its neighbours have announced all transfers that are still on offer. */
+    private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
+
+    /** Updates the state that outlives a session. Must not block. */
+    public interface Listener {
+        /** An internal error has ended the current session, which has not been replaced yet. On its event loop. */
+        void failing();
+
+        /** Follows {@link #failing} once the rejoin is scheduled, and so may call application code. */
+        void failed();
+
+        /** A new session has become the current one. Called under the lifecycle's lock. */
+        void replaced();
+
+        /** The new session has lasted long enough to count as stable. */
+        void stable();
+
+        /** The membership is over. May be called more than once. */
+        void ended();
+    }
+
+    /** The parts that all sessions share. */
+    public record Wiring<F extends GroupFeatures>(
+            String name,
+            ControlChannel control,
+            SessionSource sessions,
+            GroupEvents events,
+            GroupFeatures.Factory<F> features,
+            Listener listener) {}
+
+    private final Wiring<F> wiring;
+    private final CompletableFuture<Done> placed = new CompletableFuture<>();
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private final CompletionStage<Done> stopped = Callbacks.handOver(ended);
+
+    // Guarded by this object's lock, under which neither the event log nor the node is called: both have locks of their
+    // own.
+    private final RejoinBackoff backoff = new RejoinBackoff();
+    /** Sessions that have not released all their resources. */
+    private int sessionCount = 1;
+    /** Whether the application is leaving the group or the node is stopping. */
+    private boolean leaving;
+
+    private volatile GroupSession<F> session;
+    private volatile boolean left;
+    private volatile boolean leftByApplication;
+
+    /** Creates the first session, which waits for {@link #start}. */
+    public GroupLifecycle(Wiring<F> wiring, GroupHost host, ControlSystem system) {
+        this.wiring = wiring;
+        this.session = new GroupSession<>(wiring, host, system, new SessionOwner());
+        var unused = ended.thenRun(() -> placed.completeExceptionally(
+                new OverlayException("this node left group " + wiring.name() + " before it had joined the tree")));
+    }
+
+    /** Starts looking for a position in the tree. Call once. */
+    public void start(ControlSystem system) {
+        if (session.mayStart()) {
+            session.start(system);
+        }
+    }
+
+    /** The current session. */
+    public GroupSession<F> session() {
+        return session;
+    }
+
+    /** Completes, on the event loop, when this node first has a position in the tree. */
+    public CompletionStage<Done> placed() {
+        return placed;
+    }
+
+    /** Whether this node has left the tree and will not rejoin by itself. */
+    public boolean isLeft() {
+        return left;
+    }
+
+    /** Whether the application has called {@link #leave}. */
+    public boolean isLeftByApplication() {
+        return leftByApplication;
+    }
+
+    /** Completes, on a callback thread, when this node has left the group and released all its resources. */
+    public CompletionStage<Done> stopped() {
+        return stopped;
+    }
+
+    /** Whether {@link #stopped} has completed or is about to. */
+    public boolean isStopped() {
+        return ended.isDone();
+    }
+
+    /**
+     * Stops the group's actors because their ActorSystem is about to be replaced. Data keeps flowing; commands wait until {@link #resume}.
+     *
+     * @return completes when the actors have stopped
+     */
+    public CompletionStage<Done> suspend() {
+        return session.suspend();
+    }
+
+    /** Restarts the actors in a new ActorSystem. Those in the old one must have stopped. */
+    public void resume(ControlSystem next) {
+        session.resume(next);
+    }
+
+    /** Leaves the group at the application's request, and deletes partial copies. */
+    public CompletionStage<Done> leave() {
+        leftByApplication = true;
+        depart(false);
+        return stopped;
+    }
+
+    /**
+     * Leaves because the node is stopping. Partial copies stay for the next start, unless the application had already left.
+     *
+     * @return completes when all transfers have ended and their files are closed
+     */
+    public CompletionStage<Done> stop() {
+        depart(!leftByApplication);
+        return ended;
+    }
+
+    private void depart(boolean nodeStops) {
+        boolean over;
+        synchronized (this) {
+            leaving = true;
+            session.leave(nodeStops);
+            over = sessionCount == 0;
+        }
+        if (over) {
+            abandon();
+        }
+    }
+
+    /** Stops without notifying any peer, as if the process had crashed. */
+    public void cut() {
+        wiring.control().cut();
+        synchronized (this) {
+            leaving = true;
+            session.cut();
+        }
+    }
+
+    /** Ends the membership without waiting any longer, and fails the requests that are still pending. */
+    public void abandon() {
+        left = true;
+        session.abandon();
+        ended.complete(Done.getInstance());
+        wiring.listener().ended();
+    }
+
+    // ---- rejoining
+
+    /** Follows the current session, and earlier ones until they have released their resources. */
+    private final class SessionOwner implements GroupSession.Owner {
+        @Override
+        public void placed() {
+            placed.complete(Done.getInstance());
+        }
+
+        @Override
+        public void left() {
+            left = true;
+        }
+
+        @Override
+        public void failed(String cause) {
+            wiring.listener().failing();
+            scheduleRejoin(cause);
+            // Last, because it calls the application's listeners, which may be what failed.
+            wiring.listener().failed();
+        }
+
+        @Override
+        public void over() {
+            boolean last;
+            synchronized (GroupLifecycle.this) {
+                sessionCount--;
+                last = leaving && sessionCount == 0;
+            }
+            if (last) {
+                abandon();
+            }
+        }
+    }
+
+    private void scheduleRejoin(String cause) {
+        Duration delay;
+        synchronized (this) {
+            if (leaving) {
+                return;
+            }
+            delay = backoff.next();
+        }
+        wiring.sessions().later(Duration.ZERO, system -> rejoin(system, cause, delay));
+    }
+
+    /** The next session is created immediately, so that it queues the application's commands, and starts after the delay. */
+    private void rejoin(ControlSystem system, String cause, Duration delay) {
+        Optional<GroupSession<F>> next;
+        try {
+            next = replaceSession(system);
+        } catch (RuntimeException e) {
+            LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.text(delay), e);
+            Duration nextDelay;
+            synchronized (this) {
+                nextDelay = backoff.next();
+            }
+            wiring.sessions().later(delay, current -> rejoin(current, cause, nextDelay));
+            return;
+        }
+        next.ifPresent(created -> wiring.sessions().later(delay, current -> restart(created, current, cause)));
+    }
+
+    /** Empty if the group has been left meanwhile. */
+    private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
+        GroupHost host = wiring.sessions().next();
+        synchronized (this) {
+            if (leaving) {
+                return Optional.empty();
+            }
+            GroupSession<F> next = new GroupSession<>(wiring, host, system, new SessionOwner());
+            sessionCount++;
+            session = next;
+            wiring.listener().replaced();
+            return Optional.of(next);
+        }
+    }
+
+    private void restart(GroupSession<F> next, ControlSystem system, String cause) {
+        if (!next.mayStart()) {
+            return;
+        }
+        LOG.warn("rejoining group {} after a failure: {}", wiring.name(), cause);
+        try {
+            wiring.events().publish(new OverlayEvent.GroupRebuilt(Instant.now(), cause));
+            next.start(system);
+        } catch (RuntimeException e) {
+            next.fail(e);
+            return;
+        }
+        wiring.sessions().later(STABLE_AFTER, current -> checkStable(next));
+    }
+
+    private void checkStable(GroupSession<F> started) {
+        if (started.isHealthy()) {
+            synchronized (this) {
+                backoff.reset();
+            }
+            wiring.listener().stable();
+        }
+    }
+}

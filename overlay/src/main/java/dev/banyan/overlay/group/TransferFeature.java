@@ -1,0 +1,31 @@
+package dev.banyan.overlay.group;
+
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.group.core.TransferActions;
+import dev.banyan.overlay.link.OfferedLink;
+
+/** The effects and link events that a group passes to its transfers. On the group's event loop. */
+public interface TransferFeature extends TransferActions {
+    /** Accepts or refuses a bulk link that a peer has dialled. */
+    void offered(OfferedLink offered, String transferId);
+
+    /** Returns the message to send to a tree neighbour, with this node's trace context if it has one. */
+    TransferMessage traced(TransferMessage message);
+
+    /** A tree neighbour has announced a transfer; called before the core receives the announcement. */
+    void announced(TransferHeader header);
+
+    /** Whether some tree neighbour is connected and has announced all transfers that are on offer. */
+    void offersKnown(boolean known);
+
+    /**
+     * Ends all transfers, because the session is over.
+     *
+     * @param peerReason sent to neighbours
+     * @param localReason reported to the application
+     * @param keepPartial whether partial copies stay on disk to be resumed
+     * @param done called when all transfers have released their resources
+     */
+    void close(String peerReason, String localReason, boolean keepPartial, Runnable done);
+}

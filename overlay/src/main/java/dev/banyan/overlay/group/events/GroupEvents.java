@@ -1,0 +1,63 @@
+package dev.banyan.overlay.group.events;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.SlowReceiver;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** The events of one group on this node: publishes them to streams and listeners, and records them in the event log. Any thread. */
+public final class GroupEvents {
+    private final Journal journal;
+    private final SlowReceivers slow;
+    private final EventHub<OverlayEvent> hub;
+    private final List<Consumer<OverlayEvent>> listeners = new CopyOnWriteArrayList<>();
+
+    /**
+     * @param self the name of this node
+     * @param bufferSize events that are buffered for each stream
+     * @param journalSize events in the event log
+     * @param slowNamesMax slow subscribers that are counted by name
+     */
+    public GroupEvents(String self, int bufferSize, int journalSize, int slowNamesMax) {
+        this.journal = new Journal(journalSize);
+        this.slow = new SlowReceivers(self, slowNamesMax);
+        this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), count -> {});
+    }
+
+    /** Records an event and delivers it. */
+    public synchronized void publish(OverlayEvent event) {
+        journal.add(event);
+        slow.happened(event);
+        hub.publish(event);
+        listeners.forEach(listener -> listener.accept(event));
+    }
+
+    /** Adds a listener for all later events. It is called on any thread and must not block. */
+    public void onEvent(Consumer<OverlayEvent> listener) {
+        listeners.add(listener);
+    }
+
+    /** See {@link dev.banyan.overlay.Group#events}. */
+    public Source<OverlayEvent, NotUsed> source() {
+        return hub.source();
+    }
+
+    /** The event log, oldest first. */
+    public synchronized List<OverlayEvent> journal() {
+        return journal.events();
+    }
+
+    /** See {@link dev.banyan.overlay.Group#slowReceivers}. */
+    public synchronized List<SlowReceiver> slowReceivers() {
+        return slow.all();
+    }
+
+    /** Completes the streams. */
+    public void close() {
+        hub.close();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupFeatures;
+import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateActions;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.Value;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.Done;
+
+/** Connects a group's state tables and queries, which outlive its sessions, to the current session. Any thread. */
+final class StateBinding implements QuestionDesk.Group {
+    private final GroupMember member;
+    private final Tables tables;
+    private final QuestionDesk questions;
+
+    /** @param member is not used during construction */
+    StateBinding(GroupMember member, String group, int valueBytesMax) {
+        this.member = member;
+        this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
+        this.questions = new QuestionDesk(valueBytesMax, this);
+    }
+
+    Tables tables() {
+        return tables;
+    }
+
+    QuestionDesk questions() {
+        return questions;
+    }
+
+    /** Executes the effects of one session's state core. */
+    StateActions actions(GroupFeatures.StateLinks links) {
+        return new Actions(links);
+    }
+
+    private CompletionStage<Done> put(String table, Optional<Value> value) {
+        GroupContext group = member.context();
+        long millis = Instant.now().toEpochMilli();
+        return group.ask(written -> {
+            group.tell((core, now) -> core.put(now, table, millis, value)
+                    .ifPresentOrElse(
+                            reason -> written.completeExceptionally(new OverlayException(
+                                    "cannot write to table " + table + " of group " + group.name() + ": " + reason)),
+                            () -> written.complete(Done.getInstance())));
+            if (!written.isDone()) {
+                // The session is over, so the core did not run.
+                written.completeExceptionally(new OverlayException(
+                        member.lifecycle().isLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+            }
+        });
+    }
+
+    private void tell(GroupContext.CoreInput input) {
+        GroupContext group = member.context();
+        group.later(() -> group.tell(input));
+    }
+
+    @Override
+    public void ask(StateMessage.Asked question, Collection<String> members) {
+        if (member.lifecycle().isLeft()) {
+            throw new OverlayException("this node has left group " + member.name() + "; join it again");
+        }
+        tell((core, now) -> core.ask(now, question, members));
+    }
+
+    @Override
+    public void answered(long id, Optional<Value> answer) {
+        tell((core, now) -> core.answered(now, id, answer));
+    }
+
+    @Override
+    public void failed(long id, String reason) {
+        tell((core, now) -> core.answerFailed(now, id, reason));
+    }
+
+    @Override
+    public Collection<String> members() {
+        return member.memberNames();
+    }
+
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
+        return member.resolve(namesAndLabels);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return Callbacks.POOL;
+    }
+
+    private final class Actions implements StateActions {
+        private final GroupFeatures.StateLinks links;
+
+        Actions(GroupFeatures.StateLinks links) {
+            this.links = links;
+        }
+
+        @Override
+        public void send(int link, StateMessage message) {
+            links.send(link, message);
+        }
+
+        @Override
+        public void valueChanged(Entry entry, boolean alive) {
+            tables.changed(entry, alive);
+        }
+
+        @Override
+        public void valueForgotten(Entry entry) {
+            tables.forgotten(entry);
+        }
+
+        @Override
+        public void valueRefused(Entry entry) {
+            tables.refused(entry);
+        }
+
+        @Override
+        public void questionAsked(long id, String topic, Value question) {
+            questions.asked(id, topic, question);
+        }
+
+        @Override
+        public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
+            questions.answers(id, answers, last);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.banyan.overlay.transfers;
+
+import dev.banyan.overlay.bulk.plan.StripePlanner;
+import dev.banyan.overlay.bulk.transfer.StripeSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.tree.config.Section;
+
+/**
+ * How a source divides its transfers into chunks and stripes.
+ *
+ * @param spool where piped input is buffered
+ * @param chunkBytesMax maximum chunk size; a power of two
+ * @param stripes maximum number of stripes
+ * @param stripedBytesMin the smallest file that is sent in more than one stripe
+ * @param fanOut maximum number of children in the group's tree
+ */
+public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut) {
+    /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
+    private static final int DELTA_CHUNKS_MAX = 16_384;
+
+    /** Reads {@code banyan.bulk}. */
+    public static SendSettings from(Section bulk, int fanOut) {
+        // A chunk of the default size occupies a link of 100 Mbit/s for 84 ms.
+        int chunkBytesMax = (int) bulk.bytesBetween(16 * 1024, 4 * 1024 * 1024, "max-chunk", 1024 * 1024);
+        if (Integer.bitCount(chunkBytesMax) != 1) {
+            throw bulk.bad("max-chunk", "must be a power of two, was " + chunkBytesMax);
+        }
+        return new SendSettings(
+                SpoolSettings.from(bulk.section("spool")),
+                chunkBytesMax,
+                // With more stripes a lost member interrupts a smaller share, and each chunk takes more hops.
+                bulk.intBetween(1, StripeSet.COUNT_MAX, "stripes", 4),
+                // Smaller files follow the group's tree, which needs no plan.
+                bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "striped-from", 1024 * 1024),
+                fanOut);
+    }
+
+    /**
+     * The stripes of a transfer to all members. A small file has one, because it arrives sooner than a plan would. A larger one is striped even
+     * without recipients, so that members that join later download it from each other instead of from the source.
+     */
+    int stripesFor(long fileBytes, int recipients) {
+        return fileBytes < stripedBytesMin ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
+    }
+
+    /** The stripes of a transfer to selected members, which follows a plan however small it is. */
+    public int stripesForSome(long fileBytes, int recipients) {
+        long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
+        return (int) Math.min(chunks, StripePlanner.stripesFor(recipients, stripes));
+    }
+
+    /** A chunk size that is small enough to pipeline through a tree and large enough to have little overhead. */
+    public int preferredChunkBytes(long fileBytes, int stripes) {
+        // depth x fan-out x chunk <= file / 10, for four levels. A quarter of that with stripes, which together take
+        // only as long as one copy.
+        long most = fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
+        long wanted = Math.max(16 * 1024, Math.min(chunkBytesMax, most));
+        return (int) Long.highestOneBit(wanted);
+    }
+
+    /**
+     * The chunk size for recipients that may have a previous version. Each change costs a whole chunk, so chunks are small; but small chunks cost
+     * CPU, 1.6 times as much for a file of 1 GB.
+     */
+    int preferredChunkBytesAgain(long fileBytes, int stripes) {
+        long fine = Math.max(TransferHeader.CHUNK_BYTES_MIN, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
+        return (int) Math.min(fine, preferredChunkBytes(fileBytes, stripes));
+    }
+}
