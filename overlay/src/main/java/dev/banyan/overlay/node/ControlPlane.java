@@ -17,6 +17,7 @@ import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.actor.UnknownMail;
 import dev.banyan.tree.config.ApplicationLoader;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
@@ -58,19 +59,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's ActorSystem, and its replacement by another one on the same port when the cluster has downed the node: groups are taken
- * out of the old one and put into the new one, while links and transfers, which are not in it, go on.
+ * Owns a node's ActorSystem, and replaces it on the same port when the cluster has downed the node. Groups move to the
+ * new system; links and transfers run outside it and are not interrupted.
  */
-public final class ControlPlane {
+final class ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
     /** Some minutes: nobody else has a right to the port. */
     private static final int ATTEMPTS_MAX = 120;
 
     /** Together a second: a few round trips between the farthest nodes. */
-    private static final int WELCOME_LOOKS = 100;
+    private static final int WELCOME_POLLS = 100;
 
-    private static final Duration WELCOME_LOOK = Duration.ofMillis(10);
+    private static final Duration WELCOME_POLL_INTERVAL = Duration.ofMillis(10);
 
     private static final Set<MemberStatus> LEAVABLE =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
@@ -101,7 +102,7 @@ public final class ControlPlane {
     }
 
     /** Starts an ActorSystem, which is in no cluster yet. */
-    public static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+    static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
         return new ControlPlane(settings, tls, config);
     }
 
@@ -145,7 +146,7 @@ public final class ControlPlane {
     }
 
     /** The ActorSystem that carries the node now; at times about to end. */
-    public ControlSystem current() {
+    ControlSystem current() {
         return current;
     }
 
@@ -175,7 +176,7 @@ public final class ControlPlane {
     }
 
     /** {@code host:port} of the control channel; the same for the life of the node. */
-    public String address() {
+    String address() {
         Address address = Cluster.get(current.system()).selfMember().address();
         return address.getHost().get() + ":" + address.getPort().get();
     }
@@ -268,11 +269,12 @@ public final class ControlPlane {
             this.giveUp = giveUp;
         }
 
+        @SuppressWarnings("ReferenceEquality") // asks whether this very system has been replaced
         void watch() {
             ControlSystem watched = current;
             watched.system().getWhenTerminated().thenRun(() -> {
                 if (current == watched && !rebuilding && !stopping) {
-                    giveUp.accept("its control plane has ended by itself, see the log; start it again");
+                    giveUp.accept("its control plane terminated unexpectedly; check the log and restart the node");
                 }
             });
             watch.deliverTo(current.spawn(
@@ -304,10 +306,10 @@ public final class ControlPlane {
         private void restored(MembershipEffect.Restored restored) {
             Duration absence = Duration.ofNanos(restored.absenceNanos());
             LOG.info(
-                    "node {} is a member of its cluster again, with {} others, after {} ms",
+                    "node {} rejoined its cluster ({} other members) after {}",
                     settings.name(),
                     restored.members() - 1,
-                    absence.toMillis());
+                    Durations.rounded(absence));
             tellGroups(new OverlayEvent.ControlRestored(Instant.now(), restored.members(), absence));
         }
 
@@ -324,21 +326,21 @@ public final class ControlPlane {
                 }
             } catch (RuntimeException e) {
                 LOG.error("node {}: its control plane could not be rebuilt", settings.name(), e);
-                giveUp.accept("its control plane could not be rebuilt: " + e + "; start it again");
+                giveUp.accept("its control plane could not be rebuilt: " + e + "; restart the node");
             }
         }
 
         private void replace(String cause) {
-            LOG.warn("node {}: {}; its control plane is rebuilt, links and transfers go on", settings.name(), cause);
+            LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
             tellGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
             int port = boundPort();
             List<GroupMember> moving =
                     groups.stream().filter(group -> !group.lifecycle().isLeft()).toList();
             suspend(moving);
             while (!stop(current, settings.closeTimeout())) {
-                LOG.warn("node {}: waiting for the end of its former actors", settings.name());
+                LOG.warn("node {}: waiting for the previous ActorSystem to terminate", settings.name());
             }
-            Optional<ControlSystem> next = createAtLast(port);
+            Optional<ControlSystem> next = createWithRetries(port);
             next.ifPresent(system -> resume(system, moving));
             rebuilding = false;
         }
@@ -363,7 +365,7 @@ public final class ControlPlane {
             for (CompletableFuture<Done> one : suspended) {
                 if (!await(one, ControlSystem.ASK_TIMEOUT.multipliedBy(2))) {
                     LOG.error(
-                            "node {}: an actor did not hand over in time; what it was told may be lost",
+                            "node {}: an actor did not hand over its state in time; its pending messages may be lost",
                             settings.name());
                 }
             }
@@ -378,7 +380,7 @@ public final class ControlPlane {
     }
 
     /** The old socket may linger for a moment, or somebody else may have taken the port. Empty if the node is to stop meanwhile. */
-    private Optional<ControlSystem> createAtLast(int port) {
+    private Optional<ControlSystem> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return Optional.of(create(port));
@@ -386,7 +388,7 @@ public final class ControlPlane {
                 if (attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
-                LOG.warn("{}; trying again in {} ms", e.getMessage(), RETRY.toMillis());
+                LOG.warn("{}; retrying in {}", e.getMessage(), Durations.text(RETRY));
                 LockSupport.parkNanos(RETRY.toNanos());
                 if (stopping) {
                     return Optional.empty();
@@ -396,7 +398,7 @@ public final class ControlPlane {
     }
 
     /** From now on the cluster's changes are meant; waits for a replacement that is under way. */
-    public void beginStop() {
+    void beginStop() {
         stopping = true;
         watch.tell(new Membership.Leaving());
         synchronized (this) {
@@ -418,16 +420,16 @@ public final class ControlPlane {
 
     /** A seed may have let this node in already, and its word of that be under way: who is gone by then is missed for a minute. */
     private void awaitWelcome(Cluster cluster) {
-        int looks = settings.seeds().isEmpty() ? 0 : WELCOME_LOOKS;
+        int looks = settings.seeds().isEmpty() ? 0 : WELCOME_POLLS;
         for (int i = 0; i < looks && cluster.selfMember().status().equals(MemberStatus.removed()); i++) {
-            LockSupport.parkNanos(WELCOME_LOOK.toNanos());
+            LockSupport.parkNanos(WELCOME_POLL_INTERVAL.toNanos());
         }
     }
 
     /** Ends the ActorSystem without a farewell; waits for its end at most so long. */
-    public void terminate(Duration atMost) {
+    void terminate(Duration timeout) {
         watch.close();
-        stop(current, atMost);
+        stop(current, timeout);
     }
 
     /** Pekko warns of each connection that it closes with the system; whoever debugs it hears of that still. */
@@ -439,20 +441,20 @@ public final class ControlPlane {
     }
 
     /** Returns whether all actors have stopped in time. */
-    private boolean stop(ControlSystem ending, Duration atMost) {
+    private boolean stop(ControlSystem ending, Duration timeout) {
         ActorSystem<?> system = ending.system();
         endQuietly(system);
         system.terminate();
-        boolean ended = await(system.getWhenTerminated().toCompletableFuture(), atMost);
+        boolean ended = await(system.getWhenTerminated().toCompletableFuture(), timeout);
         if (!ended) {
-            LOG.warn("node {}: its actors have not stopped after {} ms", settings.name(), atMost.toMillis());
+            LOG.warn("node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.text(timeout));
         }
         return ended;
     }
 
-    private static boolean await(CompletableFuture<?> future, Duration atMost) {
+    private static boolean await(CompletableFuture<?> future, Duration timeout) {
         try {
-            future.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException | ExecutionException e) {
             return false;

@@ -44,11 +44,12 @@ final class DirectMemory {
             return config;
         }
         LOG.info(
-                "{} is {} MiB instead of {}, as this JVM may have {} MiB outside its heap; -XX:MaxDirectMemorySize gives it more",
+                "{} is reduced to {} MiB from {} MiB, because this JVM has only {} MiB of direct memory;"
+                        + " raise -XX:MaxDirectMemorySize to use more",
                 key,
                 bytes >> 20,
                 asked >> 20,
                 mostBytes >> 20);
-        return config.withValue(key, ConfigValueFactory.fromAnyRef(bytes, "memory of this JVM"));
+        return config.withValue(key, ConfigValueFactory.fromAnyRef(bytes, "direct memory limit of this JVM"));
     }
 }

@@ -12,34 +12,30 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the channels of a node that are not encrypted from being reached by other machines unless {@code banyan.security.insecure} says
- * that this is known.
- */
+/** Prevents unencrypted ports from listening on a network address unless {@code banyan.security.insecure} is on. */
 public final class Exposure {
     private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
 
-    /** Pekko's own settings for what {@code banyan.control} says; set there, they would go round the check. */
-    private static final List<String> GO_ROUND =
+    /** Pekko's equivalents of {@code banyan.control}; setting them would bypass the check. */
+    private static final List<String> ADDRESS_KEYS =
             List.of("canonical.hostname", "canonical.port", "bind.hostname", "bind.port");
 
-    /** The same for what {@code banyan.security} says. */
-    private static final List<String> GO_ROUND_TLS = List.of("transport", "ssl.ssl-engine-provider");
+    /** Pekko's equivalents of {@code banyan.security}. */
+    private static final List<String> TLS_KEYS = List.of("transport", "ssl.ssl-engine-provider");
 
     private static final String CHANNEL =
-            "nothing is encrypted without certificates, so whoever reaches the port can read what is sent and join;"
+            "without certificates, traffic is not encrypted, and anyone who can reach the port can read it and join;"
                     + " listen on a loopback address, set banyan.security.certificate, key and trusted, or set"
-                    + " banyan.security.insecure = on if all who reach the port may do that";
+                    + " banyan.security.insecure = on if the network is trusted";
 
     private static final String ADMIN =
-            "the admin interface is never encrypted, so whoever sees its traffic learns the token that rules the node;"
-                    + " listen on a loopback address, or set banyan.security.insecure = on if all who reach the network"
-                    + " may do that";
+            "the admin API is never encrypted, so anyone who can observe its traffic obtains the admin token;"
+                    + " listen on a loopback address, or set banyan.security.insecure = on if the network is trusted";
 
     private static final String NAMES =
-            "must be empty where nodes have no certificates, since whoever joins can take any name; set"
-                    + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if all who reach"
-                    + " the ports may start the hook";
+            "must be empty without certificates, because any node that joins can claim any name; set"
+                    + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if everyone"
+                    + " who can reach the ports may trigger the hook";
     /** Parts of the names that are meant to be loopback. */
     private static final List<String> LOOPBACK_NAMES = List.of("localhost", "loopback");
 
@@ -57,16 +53,17 @@ public final class Exposure {
                     .bad("hook-from", NAMES + ", was " + settings.hook().from());
         }
         Section artery = banyan.section("pekko.remote.artery");
-        refuse(artery, GO_ROUND, "banyan.control says where to listen and what peers are told");
+        refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
         if (encrypted) {
-            refuse(artery, GO_ROUND_TLS, "banyan.security says how the control channel is encrypted");
+            refuse(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
         }
     }
 
     private static void refuse(Section artery, List<String> keys, String reason) {
         for (String key : keys) {
             if (artery.has(key)) {
-                throw artery.bad(key, "must not be set, as " + reason + ", was '" + artery.optionalText(key) + "'");
+                throw artery.bad(
+                        key, "must not be set, because " + reason + ", was '" + artery.optionalText(key) + "'");
             }
         }
     }
@@ -94,18 +91,20 @@ public final class Exposure {
         warnOfLoopback(settings, "banyan.control.host", settings.control());
         warnOfLoopback(settings, "banyan.link.host", settings.link().listen());
         if (!settings.hook().command().isEmpty() && !settings.hook().isUsed()) {
-            LOG.warn("node {}: banyan.receive.hook never runs, as hook-from names nobody", settings.name());
+            LOG.warn(
+                    "node {}: banyan.receive.hook never runs, because banyan.receive.hook-from is empty",
+                    settings.name());
         }
         SecuritySettings security = settings.security();
         if (security.insecure() && security.credentials().isPresent()) {
             LOG.warn(
-                    "node {}: banyan.security.insecure is on, so the admin interface may be reached from other machines; it"
-                            + " is not encrypted",
+                    "node {}: banyan.security.insecure is on, which allows the unencrypted admin API to listen"
+                            + " on a network address",
                     settings.name());
         } else if (security.insecure()) {
             LOG.warn(
-                    "node {}: banyan.security.insecure is on and nothing is encrypted: whoever reaches {} (control) or {}"
-                            + " (links) can read what is sent and join; keep these ports to hosts you trust",
+                    "node {}: banyan.security.insecure is on and traffic is not encrypted: anyone who can reach {}"
+                            + " (control) or {} (links) can read it and join; restrict these ports to trusted hosts",
                     settings.name(),
                     settings.control().requested(),
                     settings.link().listen().requested());
@@ -122,23 +121,25 @@ public final class Exposure {
     }
 
     /**
-     * Why no other machine reaches a node that listens at its host's name: Debian's installer gives that name the address 127.0.1.1.
+     * Detects a host name that unintentionally resolves to a loopback address. Debian's installer maps the machine's
+     * name to 127.0.1.1.
      *
-     * @param key the setting that holds the name
-     * @param resolved what the name means on this machine
+     * @param key the setting that contains the name
+     * @param resolved the name's address on this machine
+     * @return the message for the operator; empty if there is no problem
      */
     public static Optional<String> onlyThisMachine(String key, ListenSettings listen, InetAddress resolved) {
         String host = listen.host();
         boolean isAddress = NetUtil.createInetAddressFromIpAddressString(host) != null;
-        boolean isMeant = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);
+        boolean isIntended = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);
         if (isAddress
-                || isMeant
+                || isIntended
                 || !resolved.isLoopbackAddress()
                 || !listen.advertisedHost().equals(host)) {
             return Optional.empty();
         }
         return Optional.of(key + " is " + host + ", which is " + resolved.getHostAddress()
-                + " on this machine (see /etc/hosts), so no other machine reaches this node; set " + key
-                + " to the address at which the others reach this machine");
+                + " on this machine (see /etc/hosts), so other machines cannot reach this node; set " + key
+                + " to this machine's network address");
     }
 }

@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Settings of a node from a file, and what can be said of them without starting the node. Whatever is wrong is a {@link
- * ConfigException} of one line, which names file, line, key and value as far as they are known, and what is allowed.
+ * Loads a node's settings from a file and validates them without starting the node. Every error is a one-line {@link
+ * ConfigException} that names the file, line, key and value where known, and the allowed values.
  */
 public final class NodeConfig {
     private static final String ROOT = "banyan";
@@ -55,18 +55,19 @@ public final class NodeConfig {
     private NodeConfig() {}
 
     /**
-     * Reads a file in HOCON. Of several values for a key the first of these wins: {@code overrides}, the file, system properties
-     * ({@code -Dbanyan...}), the defaults. Only the first two are searched for keys that are no settings.
+     * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
+     * the defaults. Only the first two are checked for unknown keys.
      *
-     * @param file all of whose keys are below {@code banyan}
-     * @param overrides {@code KEY=VALUE} each, a value in HOCON, or else a text; of two for a key the later wins
-     * @throws ConfigException if the file cannot be read or parsed, or a key in it is no setting; values are not checked here
+     * @param file all its keys must be below {@code banyan}
+     * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key
+     *     wins
+     * @throws ConfigException if the file cannot be read or parsed, or has an unknown key; values are not validated
      */
     public static OverlaySettings load(Path file, List<String> overrides) {
         return load(parse(file), overrides);
     }
 
-    /** The same without a file. */
+    /** Like {@link #load(Path, List)}, without a file. */
     public static OverlaySettings load(List<String> overrides) {
         return load(ConfigFactory.empty(), overrides);
     }
@@ -80,13 +81,13 @@ public final class NodeConfig {
             known.check(asked.resolveWith(settings.config()));
             return PekkoConfig.standalone(settings);
         } catch (ConfigException.UnresolvedSubstitution e) {
-            throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} for what may be missing", e);
+            throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} to make it optional", e);
         }
     }
 
     /**
-     * Settings of a running node from its file, for commands that only ask it: the node has checked them. Those that the file does not set
-     * are system properties or Banyan's own defaults, without those of libraries, which take far longer to read.
+     * Reads a running node's file quickly and without validation, for commands that only contact the node. Falls back
+     * to system properties and Banyan's defaults, but skips the defaults of other libraries, which are slow to load.
      *
      * @throws ConfigException if the file cannot be read or parsed
      */
@@ -133,10 +134,10 @@ public final class NodeConfig {
     }
 
     /**
-     * Refuses keys that are no settings, whether the application has set them or a file on its class path. System properties may have
-     * any: some are the launcher's.
+     * Rejects unknown keys from the application or from files on its class path. System properties are exempt, because
+     * the launcher has its own.
      *
-     * @throws ConfigException for the first of them
+     * @throws ConfigException for the first unknown key
      */
     public static void refuseUnknownKeys(Config config) {
         new KnownKeys(ConfigFactory.systemProperties().withFallback(allKeys()), ROOT, FREE_FORM)
@@ -165,19 +166,19 @@ public final class NodeConfig {
         String which = error.origin() == null ? file.toString() : error.origin().description();
         return which.equals(file.toString())
                 ? file + ": cannot be read: " + error.getMessage()
-                : file + ": includes " + which + ", which cannot be read; copy that file beside this one";
+                : file + ": includes " + which + ", which cannot be read; copy it into the same directory";
     }
 
     private static void refuseUnreadable(Path file) {
         if (!Files.exists(file)) {
             throw new ConfigException.Generic(
-                    file + ": there is no such file; name the configuration of a node, such as conf/node-1.conf");
+                    file + ": no such file; specify a node's configuration file, such as conf/node-1.conf");
         }
         if (Files.isDirectory(file)) {
-            throw new ConfigException.Generic(file + ": is a directory; name a file in it");
+            throw new ConfigException.Generic(file + ": is a directory; specify a file");
         }
         if (!Files.isReadable(file)) {
-            throw new ConfigException.Generic(file + ": must not be read by this user; change its permissions");
+            throw new ConfigException.Generic(file + ": permission denied; make it readable by this user");
         }
         if (Files.isRegularFile(file)) { // what comes through a pipe can be read once only
             refuseOtherThanUtf8(file);
@@ -189,7 +190,7 @@ public final class NodeConfig {
         try {
             Charset charset = TextFile.read(file, BYTES_MAX).charset();
             if (!charset.equals(StandardCharsets.UTF_8)) {
-                throw new ConfigException.Generic(file + ": is in " + charset + "; save it as UTF-8");
+                throw new ConfigException.Generic(file + ": is encoded in " + charset + "; save it as UTF-8");
             }
         } catch (IOException e) {
             throw new ConfigException.Generic(file + ": " + e.getMessage(), e);
@@ -207,21 +208,20 @@ public final class NodeConfig {
                 + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ");
     }
 
-    /** Whether a node can have this name. */
+    /** Returns whether this is a valid node name. */
     public static boolean isNodeName(String name) {
         return Names.NODE.matcher(name).matches();
     }
 
-    /** Whether a cluster or a group can have this name. */
+    /** Returns whether this is a valid cluster or group name. */
     public static boolean isName(String name) {
         return GroupAddress.NAME.matcher(name).matches();
     }
 
     /**
-     * Checks all settings as the start of an embedded node does, that its directories can be used and that others would accept its
-     * certificate; starts and creates nothing.
+     * Validates the settings, directories and certificate of an embedded node. Starts and creates nothing.
      *
-     * @throws ConfigException for the first setting that is wrong
+     * @throws ConfigException for the first invalid setting
      */
     public static void check(OverlaySettings settings) {
         NodeDirectories.of(banyan(settings), read(settings)).check();
@@ -229,9 +229,9 @@ public final class NodeConfig {
     }
 
     /**
-     * The same for a node that is a process of its own, which needs a state directory.
+     * Like {@link #check}, for a standalone node, which also needs a state directory.
      *
-     * @throws ConfigException for the first setting that is wrong
+     * @throws ConfigException for the first invalid setting
      */
     public static void checkStandalone(OverlaySettings settings) {
         standaloneDirectories(settings).check();
@@ -262,16 +262,17 @@ public final class NodeConfig {
         return NodeDirectories.of(banyan(settings), read);
     }
 
+    /** Returns the error for a standalone node without a state directory. */
     public static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
         return banyan.bad(
                 "state-directory",
-                "must be a directory for what this node keeps between its starts, was ''; set it to one of its own,"
+                "must be a directory for this node's persistent state, was ''; give each node its own,"
                         + " such as /var/lib/banyan/" + read.name());
     }
 
     private static NodeSettings read(OverlaySettings settings) {
         refuseUnknownKeys(settings.config());
-        return NodeSettings.from(Section.at(PekkoConfig.light(settings.config()), ROOT));
+        return NodeSettings.of(settings.config());
     }
 
     private static Section banyan(OverlaySettings settings) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The directories that the settings of a node name: whether they can be used, and their creation. */
+/** Checks and creates the directories in a node's settings. All methods block. */
 public final class NodeDirectories {
     /** @param isPrivate whether only the node's user may look into it */
     private record Directory(Section section, String key, Path path, boolean isPrivate) {
@@ -25,7 +25,7 @@ public final class NodeDirectories {
         }
 
         String reason(String why) {
-            return "must be a directory that this user can write, was '" + path + "': " + why;
+            return "must be a writable directory, was '" + path + "': " + why;
         }
     }
 
@@ -35,7 +35,11 @@ public final class NodeDirectories {
         this.directories = directories;
     }
 
-    /** Those that are set. */
+    /**
+     * Collects the configured directories.
+     *
+     * @throws ConfigException if the receive directory is also the state directory or the cache
+     */
     public static NodeDirectories of(Section banyan, NodeSettings settings) {
         Optional<Directory> state =
                 settings.stateDirectory().map(path -> new Directory(banyan, "state-directory", path, true));
@@ -62,7 +66,7 @@ public final class NodeDirectories {
                 && receive.isPresent()
                 && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
             Directory wrong = receive.get();
-            throw wrong.section().bad(wrong.key(), wrong.reason("it is " + key + " too; choose another one"));
+            throw wrong.section().bad(wrong.key(), wrong.reason("it is the same as " + key + "; choose another one"));
         }
     }
 
@@ -79,7 +83,11 @@ public final class NodeDirectories {
                 });
     }
 
-    /** One for each directory that cannot be used. @param mayUse whether this user may do what it takes in a directory that exists */
+    /**
+     * Returns one error for each unusable directory. Creates nothing.
+     *
+     * @param mayUse whether this user has the necessary permissions on an existing directory
+     */
     public List<ConfigException> faults(Predicate<Path> mayUse) {
         List<ConfigException> faults = new ArrayList<>();
         for (Directory directory : directories) {
@@ -87,14 +95,14 @@ public final class NodeDirectories {
             if (!Files.isDirectory(existing)) {
                 faults.add(directory.unusable(existing + " is a file; choose another path or move the file away"));
             } else if (!mayUse.test(existing)) {
-                faults.add(directory.unusable("this user may not read and write " + existing
+                faults.add(directory.unusable("this user cannot read and write " + existing
                         + "; change its permissions or choose another path"));
             }
         }
         return faults;
     }
 
-    /** What exists of each, by its key. */
+    /** Returns each directory, or its nearest existing ancestor, by the full key of its setting. */
     public SortedMap<String, Path> places() {
         SortedMap<String, Path> places = new TreeMap<>();
         directories.forEach(

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import com.typesafe.config.Config;
 import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
@@ -24,20 +25,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings of a node.
+ * The validated settings of a node.
  *
  * @param name unique in its cluster
- * @param cluster name of the cluster
  * @param mainGroup the group that a standalone node joins
- * @param stateDirectory where the node keeps what must outlive it, if anywhere
- * @param control where the control channel listens and what peers are told of it
- * @param security who the node proves to be, and what may be reached without that
- * @param seeds nodes to join the cluster at, each {@code host:port}; none founds a cluster
- * @param light spend little on Pekko, for many nodes in one JVM
- * @param logLevel how much a node that is a process of its own logs, as {@code --log-level} names it
- * @param hook what runs for what has arrived
- * @param closeTimeout longest graceful leave of the cluster
- * @param localPause when nothing of the node ran for so long, it stood still
+ * @param stateDirectory where the node persists its state, if anywhere
+ * @param control the listen and advertised addresses of the control channel
+ * @param seeds {@code host:port} of the seed nodes; if empty, the node founds a cluster
+ * @param light whether to minimize threads, for many nodes in one JVM
+ * @param logLevel the log level of a standalone node
+ * @param hook the program that runs after a delivery
+ * @param closeTimeout maximum duration of leaving the cluster gracefully
+ * @param localPause the process counts as paused if no thread of the node has run for this long
  */
 public record NodeSettings(
         String name,
@@ -65,6 +64,14 @@ public record NodeSettings(
     private static final List<String> LOG_LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
     private static final Duration LOCAL_PAUSE_MIN = Duration.ofMillis(50);
     private static final Duration LOCAL_PAUSE_MAX = Duration.ofHours(1);
+    /**
+     * Reads the section {@code banyan} of a complete configuration, applying {@code banyan.light}.
+     *
+     * @throws com.typesafe.config.ConfigException for the first invalid setting
+     */
+    public static NodeSettings of(Config config) {
+        return from(Section.at(PekkoConfig.light(config), "banyan"));
+    }
 
     /** Reads {@code banyan}. */
     public static NodeSettings from(Section banyan) {
@@ -98,7 +105,7 @@ public record NodeSettings(
         if (settings.hook().isUsed() && settings.stateDirectory().isEmpty()) {
             throw banyan.bad(
                     "state-directory",
-                    "must be a directory for a node with banyan.receive.hook, was '': the node notes there which hooks have not run yet");
+                    "must be set when banyan.receive.hook is used, was ''; the node records pending hooks there");
         }
         return settings;
     }
@@ -108,7 +115,7 @@ public record NodeSettings(
         if (!Names.NODE.matcher(name).matches()) {
             throw banyan.bad(
                     "name",
-                    "must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, or a fully qualified host name of up to 128 characters, was '"
+                    "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was '"
                             + name + "'");
         }
         return name;
@@ -119,7 +126,7 @@ public record NodeSettings(
         if (!GroupAddress.NAME.matcher(name).matches()) {
             throw banyan.bad(
                     key,
-                    "must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was '" + name + "'");
+                    "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, was '" + name + "'");
         }
         return name;
     }

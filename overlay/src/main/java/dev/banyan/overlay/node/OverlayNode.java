@@ -32,7 +32,9 @@ import dev.banyan.overlay.release.ReceivedDirectories;
 import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
+import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Files;
@@ -94,11 +96,12 @@ public final class OverlayNode implements Overlay {
 
     private final AtomicInteger publisherNumbers = new AtomicInteger();
     private final ConcurrentHashMap<String, GroupMember> groups = new ConcurrentHashMap<>();
-    private final StatusReporter report = new StatusReporter(this, groups.values());
+    private final StatusReporter reporter = new StatusReporter(this, groups.values());
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final CompletableFuture<Done> finished = new CompletableFuture<>();
     private final CompletionStage<Done> ended = Callbacks.handOver(finished);
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic tasks end when the timer is shut down
     private OverlayNode(
             NodeSettings settings,
             Optional<NodeTls> tls,
@@ -111,7 +114,7 @@ public final class OverlayNode implements Overlay {
         this.state = state;
         this.control = control;
         this.tls = tls;
-        this.self = newLife();
+        this.self = newIncarnation();
         this.links = LinkService.start(new LinkService.Wiring(
                 settings.link(),
                 new Identity(settings.cluster(), self),
@@ -160,21 +163,21 @@ public final class OverlayNode implements Overlay {
     }
 
     /**
-     * Later than any before. Without a memory a later start is later by the clock, unless that was set back by more than the downtime. One
-     * call at a time.
+     * Returns an identity with a higher incarnation than any before. Without a state directory this relies on the clock
+     * not being set back by more than the downtime. Calls must not overlap.
      */
-    private NodeId newLife() {
+    private NodeId newIncarnation() {
         long next = Math.max(System.currentTimeMillis(), lastIncarnation + 1);
         lastIncarnation = state.map(s -> s.nextIncarnation(next)).orElse(next);
         return new NodeId(settings.name(), lastIncarnation, control.address());
     }
 
-    private void paused(Duration stood) {
-        if (PAUSES.isNew(System.nanoTime(), stood)) {
+    private void paused(Duration pause) {
+        if (PAUSES.isNew(System.nanoTime(), pause)) {
             LOG.warn(
-                    "this process stood still for {} ms: garbage collection, a stopped process or a machine without time for"
-                            + " it; what its nodes wait for is waited for as much longer",
-                    stood.toMillis());
+                    "this process was paused for {} (garbage collection, suspension or CPU starvation);"
+                            + " its timeouts are extended by that time",
+                    Durations.rounded(pause));
         }
     }
 
@@ -183,6 +186,12 @@ public final class OverlayNode implements Overlay {
         return clock.pauses();
     }
 
+    /**
+     * Starts a node, which joins its cluster in the background.
+     *
+     * @throws com.typesafe.config.ConfigException if a setting is unknown or invalid
+     * @throws OverlayException if a port or the state directory is in use
+     */
     public static OverlayNode start(Config asked) {
         NodeConfig.refuseUnknownKeys(asked);
         Config config = DirectMemory.fit(PekkoConfig.light(asked));
@@ -197,7 +206,7 @@ public final class OverlayNode implements Overlay {
         try {
             Section security = banyan.section("security");
             tls = NodeTls.of(security, settings.name());
-            tls.ifPresent(own -> LOG.info("node {}: links speak TLS 1.3, by {}", settings.name(), own.library()));
+            tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.library()));
             Optional<CertificateWatch> certificates =
                     tls.map(own -> new CertificateWatch(own, security, settings.name(), InstantSource.system()));
             return start(settings, tls, certificates, state, ControlPlane.start(settings, tls, config));
@@ -236,7 +245,7 @@ public final class OverlayNode implements Overlay {
 
     /** The node cannot stay; its owner hears of it by {@link #ended}. */
     private void giveUp(String reason) {
-        LOG.error("node {} stops: {}", name(), reason);
+        LOG.error("node {} is stopping: {}", name(), reason);
         Thread end = new Thread(() -> end(new OverlayException(reason)), "banyan-" + name() + "-end");
         end.setDaemon(true);
         end.start();
@@ -269,21 +278,25 @@ public final class OverlayNode implements Overlay {
         return settings.link().listen().advertised(links.boundAddress().getPort());
     }
 
+    /** Returns the settings that the node was started with. */
     public NodeSettings settings() {
         return settings;
     }
 
-    /** See {@link ControlPlane#follow}. */
+    /**
+     * Calls {@code follower} with the current ActorSystem, and again with each one that replaces it. The calls can come
+     * from any thread, one at a time. Blocks while a replacement is in progress.
+     */
     public void followControl(Consumer<ActorSystem<?>> follower) {
         control.follow(follower);
     }
 
-    /** What the node proves itself by, replaced while it runs; empty if nothing is encrypted. */
+    /** Returns the object that reloads the certificates; empty without TLS. */
     public Optional<CertificateWatch> certificates() {
         return certificates;
     }
 
-    /** What the node needs to fetch from outside its groups. */
+    /** Returns the HTTP client, cache and threads for downloads. */
     public FetchResources origins() {
         return origins;
     }
@@ -298,9 +311,14 @@ public final class OverlayNode implements Overlay {
         return links.counters();
     }
 
-    /** How the node stands. */
-    public StatusReporter report() {
-        return report;
+    /** Returns the node's status in one of its groups. */
+    public CompletionStage<NodeStatus> status(GroupMember group) {
+        return reporter.status(group);
+    }
+
+    /** Returns the status of the certificate in use; empty without TLS. */
+    public Optional<NodeStatus.Certificate> certificateStatus() {
+        return certificates.map(StatusReporter::certificate);
     }
 
     /** By what links prove who the node is; empty without certificates. */
@@ -338,7 +356,7 @@ public final class OverlayNode implements Overlay {
         changeLimits(before -> changed);
     }
 
-    /** Changes some of them, whoever changes others at the same time. */
+    /** Changes the bandwidth limits atomically, and returns the new ones. */
     public synchronized NodeLimits changeLimits(UnaryOperator<NodeLimits> change) {
         NodeLimits changed = change.apply(limits);
         limits = changed;
@@ -346,7 +364,7 @@ public final class OverlayNode implements Overlay {
         sourceLimit.rate(changed.sourceBitsPerSecond());
         tellLimits(groups.values());
         LOG.info(
-                "node {} sends at most {}, takes at most {} and sends at most {} as a source (bits per second, 0: no limit)",
+                "node {} changed its bandwidth limits: up {}, down {}, source {} (bit/s; 0 means no limit)",
                 name(),
                 changed.upBitsPerSecond(),
                 changed.downBitsPerSecond(),
@@ -373,7 +391,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public CompletionStage<List<Metric>> metrics() {
-        return Callbacks.handOver(report.metrics());
+        return Callbacks.handOver(reporter.metrics());
     }
 
     @Override
@@ -394,14 +412,19 @@ public final class OverlayNode implements Overlay {
                 : member.joined();
     }
 
-    /** Joins a group, and does not wait for a place in its tree. */
+    /**
+     * Joins a group without waiting to be attached to its tree, or returns the existing member.
+     *
+     * @throws OverlayException if the name is invalid or the node has stopped
+     */
     public GroupMember member(String group) {
         if (!GroupAddress.NAME.matcher(group).matches()) {
-            throw new OverlayException("a group name must be 1 to 64 letters, digits, '_' or '-', the first a letter or"
-                    + " digit; was '" + group + "'");
+            throw new OverlayException(
+                    "a group name must be 1 to 64 letters, digits, '_' or '-', starting with a letter or"
+                            + " digit, was '" + group + "'");
         }
         if (stopped.get()) {
-            throw new OverlayException("node " + name() + " has stopped; start another one");
+            throw new OverlayException("node " + name() + " has stopped; start a new one");
         }
         // Known to the control plane at once, so that a replacement takes the group along.
         GroupMember member = control.start(system -> groups.compute(
@@ -421,28 +444,29 @@ public final class OverlayNode implements Overlay {
     private GroupMember newMember(String group, boolean again, ControlSystem system) {
         ControlChannel channel = new ControlChannel(
                 group, to -> settings.emulation().oneWayNanos(self.name(), to.name()), timer, KNOWN_PEERS_MAX);
-        Lives lives = new Lives(group);
-        GroupMember member = GroupMember.join(group, lives.begin(again), services, lives, channel, system);
+        Incarnations incarnations = new Incarnations(group);
+        GroupMember member =
+                GroupMember.join(group, incarnations.begin(again), services, incarnations, channel, system);
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
-            links.left(lives.present, group);
+            links.left(incarnations.present, group);
             groups.remove(group, member);
         });
         return member;
     }
 
-    /** The lives of this node in one group. */
-    private final class Lives implements SessionSource {
+    /** The incarnations of this node in one group. */
+    private final class Incarnations implements SessionSource {
         private final String group;
         private volatile NodeId present = self;
 
-        Lives(String group) {
+        Incarnations(String group) {
             this.group = group;
         }
 
         GroupHost begin(boolean again) {
             if (again) {
-                present = newLife();
+                present = newIncarnation();
                 links.joinedAs(present, group);
             }
             return new GroupHost(
@@ -496,7 +520,7 @@ public final class OverlayNode implements Overlay {
                         .toArray(CompletableFuture<?>[]::new)),
                 settings.group().longestLeave().plus(settings.closeTimeout()));
         // What has not ended by itself: files are kept for the next life.
-        await("give back what its transfers held", transfers.abandonAll(), ABANDON_TIME);
+        await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
         groups.values().forEach(group -> group.lifecycle().abandon());
         links.close();
         await("leave the cluster", control.leave(), settings.closeTimeout());
@@ -517,7 +541,7 @@ public final class OverlayNode implements Overlay {
         control.beginStop();
         hooks.abandon();
         links.reset();
-        await("give back what its transfers held", transfers.abandonAll(), ABANDON_TIME);
+        await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
         groups.values().forEach(group -> group.lifecycle().abandon());
         links.abort();
         stopThreads();
@@ -533,11 +557,11 @@ public final class OverlayNode implements Overlay {
         state.ifPresent(StateDirectory::close);
     }
 
-    private void await(String what, CompletableFuture<?> future, Duration atMost) {
+    private void await(String what, CompletableFuture<?> future, Duration timeout) {
         try {
-            future.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("node {} could not {} within {} ms and stops all the same", name(), what, atMost.toMillis());
+            LOG.warn("node {} could not {} within {}; stopping anyway", name(), what, Durations.text(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException e) {

@@ -49,8 +49,7 @@ final class Overrides {
             return ConfigUtil.splitPath(key);
         } catch (ConfigException e) {
             throw new ConfigException.Generic(
-                    "--set: KEY must be names with dots between them, such as banyan.tree.fan-out, was '" + key + "'",
-                    e);
+                    "--set: KEY must be a dot-separated path, such as banyan.tree.fan-out, was '" + key + "'", e);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The configuration of a node's ActorSystem: what Banyan needs of Pekko over Pekko's defaults, isolated from the application's. */
-public final class PekkoConfig {
+final class PekkoConfig {
     /** Pekko's defaults, whatever the reference.conf of another library says; and the JVM belongs to the application. */
     private static final Config ISOLATION = ConfigFactory.parseString("""
             pekko {
@@ -31,7 +31,7 @@ public final class PekkoConfig {
     private PekkoConfig() {}
 
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
-    public static Config light(Config config) {
+    static Config light(Config config) {
         return Section.at(config, "banyan").flag("light")
                 ? ConfigFactory.parseString("banyan { link.shared = on, bulk.disk.shared = on }")
                         .withFallback(config)

@@ -106,10 +106,10 @@ final class StateDirectory implements AutoCloseable {
     }
 
     private static OverlayException taken(Path directory, String node, String holder) {
-        return new OverlayException("node " + node + " cannot start: "
-                + (holder.isEmpty() ? "another process" : "process " + holder) + " runs a node with the state"
-                + " directory " + directory.toAbsolutePath() + " (banyan.state-directory); stop it, or give"
-                + " this node a name and a state directory of its own");
+        return new OverlayException("node " + node + " cannot start: its state directory " + directory.toAbsolutePath()
+                + " (banyan.state-directory) is locked by "
+                + (holder.isEmpty() ? "another process" : "process " + holder)
+                + "; stop that node, or give this one its own name and state directory");
     }
 
     private static String read(FileChannel channel) throws IOException {
@@ -121,7 +121,7 @@ final class StateDirectory implements AutoCloseable {
     private static OverlayException cannot(String what, Path file, IOException e) {
         return new OverlayException(
                 "cannot " + what + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
-                        + "; make the directory writable for this user, or name another one",
+                        + "; make the directory writable for this user, or choose another one",
                 e);
     }
 
@@ -151,7 +151,7 @@ final class StateDirectory implements AutoCloseable {
                             .toList()
                     : List.of();
         } catch (IOException e) {
-            LOG.warn("cannot read {}, the members known before: {}; the seeds alone are asked", file, e.toString());
+            LOG.warn("cannot read the saved member list {}: {}; contacting only the seeds", file, e.toString());
             return List.of();
         }
     }
@@ -171,7 +171,7 @@ final class StateDirectory implements AutoCloseable {
         try {
             replace(file, String.join("\n", members));
         } catch (IOException e) {
-            LOG.warn("cannot write {}, the members known now: {}", file, e.toString());
+            LOG.warn("cannot save the member list {}: {}", file, e.toString());
         }
     }
 
@@ -196,15 +196,15 @@ final class StateDirectory implements AutoCloseable {
                 ? "more than a number"
                 : Files.readString(file).strip();
         if (text.isEmpty()) {
-            LOG.warn("{} is empty, as after a power cut; the clock alone decides about the incarnation", file);
+            LOG.warn("{} is empty, possibly after a power failure; deriving the incarnation from the clock", file);
             return 0;
         }
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw new OverlayException(
-                    file.toAbsolutePath() + " must hold a number, was '" + text
-                            + "'; remove it if no node of this name ran with a clock that was ahead",
+                    file.toAbsolutePath() + " must contain a number, was '" + text
+                            + "'; delete it, unless this node has run with a clock that was ahead",
                     e);
         }
     }

@@ -32,22 +32,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Tells how a node stands. Any thread. */
-public final class StatusReporter {
+/** Assembles a node's status and metrics. Thread-safe. */
+final class StatusReporter {
     private static final double NANOS = 1e9;
 
     private final OverlayNode node;
     private final Collection<GroupMember> groups;
     private final DiskSpace disks;
 
-    /** @param groups those that the node is in at any time */
+    /** @param groups a live view of the node's groups */
     StatusReporter(OverlayNode node, Collection<GroupMember> groups) {
         this.node = node;
         this.groups = groups;
         this.disks = new DiskSpace(this::directories);
     }
 
-    /** Where the node writes, by what it keeps there. */
+    /** Returns the directories that the node writes to, each with its use. */
     private SortedMap<Path, String> directories() {
         NodeSettings settings = node.settings();
         SortedMap<Path, String> directories = new TreeMap<>();
@@ -74,8 +74,8 @@ public final class StatusReporter {
         return node.uptime().toNanos() / NANOS;
     }
 
-    /** How the node stands, and its place in that group. */
-    public CompletionStage<NodeStatus> status(GroupMember group) {
+    /** Returns the node's status in one group. */
+    CompletionStage<NodeStatus> status(GroupMember group) {
         CompletableFuture<ClusterView> cluster = node.cluster().toCompletableFuture();
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
@@ -119,7 +119,7 @@ public final class StatusReporter {
                 node.certificates().map(StatusReporter::certificate).orElse(null));
     }
 
-    public static NodeStatus.Certificate certificate(CertificateWatch watch) {
+    static NodeStatus.Certificate certificate(CertificateWatch watch) {
         Expiry expiry = watch.expiry();
         Instant now = Instant.now();
         return new NodeStatus.Certificate(
@@ -198,8 +198,8 @@ public final class StatusReporter {
         return new NodeStatus.Membership(
                 view.state().name(),
                 alone && elsewhere
-                        ? "no other member is known in group " + group + ", but in "
-                                + String.join(", ", view.otherGroups()) + ": check banyan.group"
+                        ? "no other node is in group " + group + " (known groups: "
+                                + String.join(", ", view.otherGroups()) + "); check banyan.group"
                         : view.detail(),
                 view.seeds(),
                 view.members().stream()

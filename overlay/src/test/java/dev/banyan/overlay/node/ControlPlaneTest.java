@@ -75,7 +75,7 @@ class ControlPlaneTest {
             CompletableFuture<ActorSystem<?>> followed = new CompletableFuture<>();
             downed.member("g").eventLog().onEvent(event -> {
                 if (event instanceof OverlayEvent.ControlLost) {
-                    CompletableFuture.runAsync(() -> downed.followControl(followed::complete));
+                    new Thread(() -> downed.followControl(followed::complete)).start();
                 }
             });
 

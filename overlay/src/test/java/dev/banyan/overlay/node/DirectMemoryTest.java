@@ -32,6 +32,6 @@ class DirectMemoryTest {
     void everyStreamHasItsMinimumHoweverLittleThereIs() {
         Config tiny = DirectMemory.fit(DEFAULTS, 16 * MIB);
         LiveSettings live = LiveSettings.from(Section.at(tiny, "banyan.live"), Duration.ofSeconds(2), 4096);
-        assertThat(live.memoryBytes()).isEqualTo(2 * live.streamLimit() * live.minimumWindowBytes());
+        assertThat(live.memoryBytes()).isEqualTo(2L * live.streamLimit() * live.minimumWindowBytes());
     }
 }

@@ -22,7 +22,8 @@ class ExposureTest {
     void aHostNameThatMeansLoopbackIsNamedWithItsAddressAndTheNextStep() throws UnknownHostException {
         assertThat(warning("berlin", "berlin", DEBIAN))
                 .contains(
-                        "banyan.control.host is berlin, which is 127.0.1.1", "set banyan.control.host to the address");
+                        "banyan.control.host is berlin, which is 127.0.1.1",
+                        "set banyan.control.host to this machine's network address");
     }
 
     @Test

@@ -144,7 +144,7 @@ final class LaterVersion implements AutoCloseable {
             return framed(type, message);
         }
         boolean grows = type == LIVE
-                || type >= BULK_CONTROL_FIRST && type <= BULK_CONTROL_LAST && type != PAGE
+                || (type >= BULK_CONTROL_FIRST && type <= BULK_CONTROL_LAST && type != PAGE)
                 || type == HAVE_MAP;
         return grows ? Arrays.copyOf(frame, frame.length + 1) : frame;
     }

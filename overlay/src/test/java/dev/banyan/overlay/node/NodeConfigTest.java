@@ -120,8 +120,8 @@ class NodeConfigTest {
         Path none = directory.resolve("none.conf");
         assertSays(
                 () -> NodeConfig.load(none, List.of()),
-                none + ": there is no such file; name the configuration of a node, such as conf/node-1.conf");
-        assertSays(() -> NodeConfig.load(directory, List.of()), directory + ": is a directory; name a file in it");
+                none + ": no such file; specify a node's configuration file, such as conf/node-1.conf");
+        assertSays(() -> NodeConfig.load(directory, List.of()), directory + ": is a directory; specify a file");
     }
 
     @Test
@@ -151,7 +151,7 @@ class NodeConfigTest {
         assertThatThrownBy(() -> NodeConfig.load(file, List.of()))
                 .hasMessageContaining("node.conf: line 2 is not valid UTF-8; save the file as UTF-8");
         Files.writeString(file, "\uFEFF" + text, StandardCharsets.UTF_16LE);
-        assertSays(() -> NodeConfig.load(file, List.of()), file + ": is in UTF-16LE; save it as UTF-8");
+        assertSays(() -> NodeConfig.load(file, List.of()), file + ": is encoded in UTF-16LE; save it as UTF-8");
     }
 
     @ParameterizedTest
@@ -176,8 +176,7 @@ class NodeConfigTest {
         assertSays(
                 () -> load("banyan.name = ${no.such.key}"),
                 directory.resolve("node.conf")
-                        + ": 1: Could not resolve substitution to a value: ${no.such.key}; set it, or write ${?...} for"
-                        + " what may be missing");
+                        + ": 1: Could not resolve substitution to a value: ${no.such.key}; set it, or write ${?...} to make it optional");
     }
 
     @ParameterizedTest
@@ -208,7 +207,7 @@ class NodeConfigTest {
             value = {
                 "banyan.tree.fan-out     | --set: must be KEY=VALUE such as banyan.tree.fan-out=8, was 'banyan.tree.fan-out'",
                 "=8                      | --set: must be KEY=VALUE such as banyan.tree.fan-out=8, was '=8'",
-                "banyan..x=8             | --set: KEY must be names with dots between them, such as banyan.tree.fan-out, was"
+                "banyan..x=8             | --set: KEY must be a dot-separated path, such as banyan.tree.fan-out, was"
                         + " 'banyan..x'",
                 "banyan.tree.fanout=8    | --set banyan.tree.fanout: banyan.tree.fanout: unknown setting; did you mean"
                         + " banyan.tree.fan-out?",
@@ -217,8 +216,7 @@ class NodeConfigTest {
                 "banyan.tree=8           | --set banyan.tree: banyan.tree: must be a section in braces, was 8",
                 "banyan.tree.fan-out=all | --set banyan.tree.fan-out: banyan.tree.fan-out: must be a whole number between 0 and"
                         + " 1024, was 'all'",
-                "banyan.name=a b!        | --set banyan.name: banyan.name: must be 1 to 64 letters, digits, '_' or '-', the first"
-                        + " a letter or digit, or a fully qualified host name of up to 128 characters, was 'a b!'"
+                "banyan.name=a b!        | --set banyan.name: banyan.name: must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was 'a b!'"
             })
     void aBadOverrideIsNamedAsSuch(String override, String message) {
         assertSays(() -> NodeConfig.check(NodeConfig.load(file("banyan.name = a"), List.of(override))), message);
@@ -231,9 +229,9 @@ class NodeConfigTest {
                 "tree.fan-out = many       | must be a whole number between 0 and 1024, was 'many'",
                 "tree.fan-out = 1025       | must be a whole number between 0 and 1024, was 1025",
                 "control.port = 65536      | must be a whole number between 0 and 65535, was 65536",
-                "name = two words          | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, or a fully qualified host name of up to 128 characters, was 'two"
+                "name = two words          | must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was 'two"
                         + " words'",
-                "group = \"\"              | must be 1 to 64 letters, digits, '_' or '-', the first a letter or digit, was ''",
+                "group = \"\"              | must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, was ''",
                 "seed-nodes = [\"h:1\", h] | must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was 'h'",
                 "seed-nodes = [\"::1:73\"] | must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was '::1:73'",
                 "close-timeout = 10        | must be a positive duration with a unit, such as 500ms or 2s, was 10",
@@ -249,15 +247,11 @@ class NodeConfigTest {
                         + " advertised-host to an address that other nodes can reach",
                 "link.advertised-host = 0  | must be an address that other nodes can reach, was '0'",
                 "link.host = 192.0.2.7     | must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was"
-                        + " '192.0.2.7': nothing is encrypted without certificates, so whoever reaches the port can read what is"
-                        + " sent and join; listen on a loopback address, set banyan.security.certificate, key and trusted, or set"
-                        + " banyan.security.insecure = on if all who reach the port may do that",
+                        + " '192.0.2.7': without certificates, traffic is not encrypted, and anyone who can reach the port can read it and join; listen on a loopback address, set banyan.security.certificate, key and trusted, or set"
+                        + " banyan.security.insecure = on if the network is trusted",
                 "admin.host = 192.0.2.7    | must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was"
-                        + " '192.0.2.7': the admin interface is never encrypted, so whoever sees its traffic learns the token that"
-                        + " rules the node; listen on a loopback address, or set banyan.security.insecure = on if all who reach"
-                        + " the network may do that",
-                "pekko.remote.artery.bind.hostname = 192.0.2.7 | must not be set, as banyan.control says where to listen and what"
-                        + " peers are told, was '192.0.2.7'"
+                        + " '192.0.2.7': the admin API is never encrypted, so anyone who can observe its traffic obtains the admin token; listen on a loopback address, or set banyan.security.insecure = on if the network is trusted",
+                "pekko.remote.artery.bind.hostname = 192.0.2.7 | must not be set, because banyan.control sets the listen and advertised addresses, was '192.0.2.7'"
             })
     void aBadValueIsNamedWithKeyAndLine(String setting, String message) {
         String key = "banyan." + setting.substring(0, setting.indexOf(" = "));
@@ -271,9 +265,9 @@ class NodeConfigTest {
         assertThatThrownBy(() -> check(
                         "banyan.security { certificate = a.pem, key = a.key, trusted = ca.pem }, banyan.pekko.remote.artery."
                                 + setting))
-                .hasMessageContaining(
-                        "banyan.pekko.remote.artery." + key + ": must not be set, as banyan.security says how the"
-                                + " control channel is encrypted, was '" + value + "'");
+                .hasMessageContaining("banyan.pekko.remote.artery." + key
+                        + ": must not be set, because banyan.security configures the encryption of the control channel, was '"
+                        + value + "'");
         assertThatCode(() -> check("banyan.pekko.remote.artery." + setting)).doesNotThrowAnyException();
     }
 
@@ -310,10 +304,10 @@ class NodeConfigTest {
     void namesStartAHookOnlyWhereTheyMeanSomethingAndTheNodeHasAMemory() {
         String hook = "banyan.receive { hook = [sh], hook-from = [build] }";
         assertThatThrownBy(() -> check(hook))
-                .hasMessageContainingAll(
-                        "banyan.receive.hook-from: must be empty where nodes have no certificates", "[build]");
+                .hasMessageContainingAll("banyan.receive.hook-from: must be empty without certificates", "[build]");
         String known = hook + ", banyan.security.insecure = on";
-        assertThatThrownBy(() -> check(known)).hasMessageContaining("banyan.state-directory: must be a directory");
+        assertThatThrownBy(() -> check(known))
+                .hasMessageContaining("banyan.state-directory: must be set when banyan.receive.hook is used");
         assertThatCode(() -> check(known + ", banyan.state-directory = " + directory))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> check("banyan.receive.hook-from = [\"role=build\"]"))
@@ -332,8 +326,7 @@ class NodeConfigTest {
         OverlaySettings settings = load("banyan.name = a", "banyan.state-directory = \"\"");
         assertThatCode(() -> NodeConfig.check(settings)).doesNotThrowAnyException();
         String message = directory.resolve("node.conf")
-                + ": 2: banyan.state-directory: must be a directory for what this node keeps between its starts, was ''; set it"
-                + " to one of its own, such as /var/lib/banyan/a";
+                + ": 2: banyan.state-directory: must be a directory for this node's persistent state, was ''; give each node its own, such as /var/lib/banyan/a";
         assertSays(() -> NodeConfig.checkStandalone(settings), message);
         assertSays(() -> NodeConfig.prepareDirectories(settings), message);
     }
@@ -344,7 +337,7 @@ class NodeConfigTest {
         Path blocking = Files.createFile(directory.resolve("file"));
         Path wanted = directory.resolve(path);
         String message = directory.resolve("node.conf") + ": 3: " + key
-                + ": must be a directory that this user can write, was '" + wanted + "': " + blocking
+                + ": must be a writable directory, was '" + wanted + "': " + blocking
                 + " is a file; choose another path or move the file away";
         OverlaySettings settings = load(
                 "banyan.name = a",
@@ -366,9 +359,9 @@ class NodeConfigTest {
         assertSays(
                 () -> NodeConfig.checkStandalone(settings),
                 directory.resolve("node.conf")
-                        + ": 3: banyan.bulk.receive-directory: must be a directory that this user can write, was '"
+                        + ": 3: banyan.bulk.receive-directory: must be a writable directory, was '"
                         + both
-                        + "/x/..': it is banyan.state-directory too; choose another one");
+                        + "/x/..': it is the same as banyan.state-directory; choose another one");
     }
 
     @Test

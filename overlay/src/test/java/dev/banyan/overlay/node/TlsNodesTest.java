@@ -125,7 +125,7 @@ class TlsNodesTest {
                     .subscribe(SubscribeOptions.latest())
                     .filter(delivery -> delivery instanceof Delivery.Message<String>)
                     .map(delivery -> ((Delivery.Message<String>) delivery).value())
-                    .take(3 * names.size())
+                    .take(3L * names.size())
                     .runWith(Sink.seq(), nodes.node("c").system());
             Publisher<String> publisher = party.at("a")
                     .topic("news", TopicCodec.text())

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -157,7 +156,7 @@ class TopicNodesTest {
                     .map(i -> {
                         if (i == 5_000) {
                             // It waits, and the threads that all nodes share have other things to do.
-                            CompletableFuture.runAsync(nodes.node(relay)::crash);
+                            new Thread(nodes.node(relay)::crash).start();
                         }
                         return new byte[1000];
                     })

@@ -11,8 +11,6 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.NodeSettings;
 import dev.banyan.overlay.node.OverlayNode;
-import dev.banyan.overlay.node.PekkoConfig;
-import dev.banyan.overlay.node.StatusReporter;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.ReloadReport.Change;
@@ -73,7 +71,7 @@ final class ConfigReloader {
             reloaded = process.settings();
             ServerSettings.validate(reloaded);
             Config config = reloaded.config();
-            parsed = NodeSettings.from(Section.at(PekkoConfig.light(config), "banyan"));
+            parsed = NodeSettings.of(config);
             certificates = parsed.security().credentials().isPresent() ? node.certificates() : Optional.empty();
             // Must be the last step that can fail, because it takes effect immediately.
             certificates.ifPresent(
@@ -90,7 +88,7 @@ final class ConfigReloader {
         ReloadReport report = new ReloadReport(
                 changes(live, next),
                 changes(needRestart, next),
-                certificates.map(StatusReporter::certificate).orElse(null));
+                certificates.flatMap(reloadedWatch -> node.certificateStatus()).orElse(null));
         current.keySet().removeAll(live);
         next.forEach((key, value) -> {
             if (live.contains(key)) {

@@ -101,7 +101,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<NodeStatus> status() {
-        return node.report().status(group);
+        return node.status(group);
     }
 
     @Override

@@ -6,13 +6,10 @@ import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.membership.SeedCheck;
 import dev.banyan.overlay.membership.SeedCheck.Outcome;
 import dev.banyan.overlay.membership.SeedCheck.Seen;
-import dev.banyan.overlay.node.ControlPlane;
 import dev.banyan.overlay.node.NodeSettings;
-import dev.banyan.overlay.node.PekkoConfig;
-import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.node.SeedProbe;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.tree.config.Durations;
-import dev.banyan.tree.config.Section;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -25,7 +22,6 @@ import java.util.Optional;
 /** Probes a node's seeds as a joining node would, and compares their clocks with the local one. */
 final class ClusterCheck {
     private static final String SEEDS = "seeds";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** Machines without a time server are some seconds apart, which harms nothing. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
@@ -63,7 +59,7 @@ final class ClusterCheck {
             return findings;
         }
         try {
-            List<Seen> seen = probe(ownPort ? configured : onAnyPort(), seeds);
+            List<Seen> seen = SeedProbe.run((ownPort ? configured : onAnyPort()).config(), seeds, machine::now);
             boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
             for (Seen one : seen) {
                 // A seed founds the cluster if no other seed is running yet.
@@ -148,24 +144,6 @@ final class ClusterCheck {
             findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
         }
         return foreign;
-    }
-
-    private List<Seen> probe(OverlaySettings listening, List<String> seeds) {
-        Section banyan = Section.at(listening.config(), "banyan");
-        Optional<NodeTls> tls = NodeTls.of(banyan.section("security"), settings.name());
-        try {
-            ControlPlane control =
-                    ControlPlane.start(NodeSettings.from(banyan), tls, PekkoConfig.light(listening.config()));
-            try {
-                return SeedCheck.look(
-                        control.current(), control.address(), seeds, tls.map(own -> own::distrust), machine::now);
-            } finally {
-                control.beginStop();
-                control.terminate(STOP_TIMEOUT);
-            }
-        } finally {
-            tls.ifPresent(NodeTls::close);
-        }
     }
 
     /** What to say of a seed; nothing if it answers. */

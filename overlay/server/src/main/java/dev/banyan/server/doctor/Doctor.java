@@ -7,7 +7,6 @@ import dev.banyan.overlay.node.Exposure;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.NodeDirectories;
 import dev.banyan.overlay.node.NodeSettings;
-import dev.banyan.overlay.node.PekkoConfig;
 import dev.banyan.overlay.security.Expiry;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.NodeStatus;
@@ -65,7 +64,7 @@ public final class Doctor {
         AdminSettings admin;
         try {
             NodeConfig.refuseUnknownKeys(asked.config());
-            settings = NodeSettings.from(Section.at(PekkoConfig.light(asked.config()), "banyan"));
+            settings = NodeSettings.of(asked.config());
             admin = ServerSettings.from(asked).admin();
         } catch (ConfigException e) {
             problem("configuration", String.valueOf(e.getMessage()));

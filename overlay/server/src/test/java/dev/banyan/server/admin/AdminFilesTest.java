@@ -47,9 +47,9 @@ class AdminFilesTest {
     @Test
     void tellsWhereTheInterfaceListens() throws IOException {
         AdminFiles files = new AdminFiles(directory);
-        files.address(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 7371));
+        files.address(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 7371));
         assertThat(directory.resolve("admin.address")).hasContent("127.0.0.1:7371");
-        files.address(new InetSocketAddress(InetAddress.getByName("::1"), 7371));
+        files.address(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 7371));
         assertThat(directory.resolve("admin.address")).hasContent("[0:0:0:0:0:0:0:1]:7371");
     }
 

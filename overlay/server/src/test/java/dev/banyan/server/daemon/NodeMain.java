@@ -8,7 +8,7 @@ import java.util.List;
 public final class NodeMain {
     private NodeMain() {}
 
-    /** @param arguments the path of its configuration */
+    /** Runs a node with the configuration file that the first argument names. */
     public static void main(String[] arguments) {
         StandaloneNode.start(NodeConfig.load(Path.of(arguments[0]), List.of()))
                 .ended()

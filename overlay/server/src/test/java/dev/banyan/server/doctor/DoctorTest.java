@@ -121,7 +121,7 @@ class DoctorTest {
 
     @Test
     void namesAPortInUse() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             onlyProblem(settings().with("banyan.link.port", taken.getLocalPort()), "port")
                     .contains("banyan.link.port is " + taken.getLocalPort(), "in use", "ss -ltnp");
         }
@@ -130,7 +130,7 @@ class DoctorTest {
     @Test
     void namesADirectoryThatThisUserMayNotRead() {
         machine.mayUse = false;
-        onlyProblem(settings(), "directory").contains("banyan.state-directory", "may not read and write");
+        onlyProblem(settings(), "directory").contains("banyan.state-directory", "cannot read and write");
     }
 
     @Test

@@ -48,7 +48,7 @@ class AdminFetchTest {
                 "{'url': 'http://h/f', 'to': 5, 'headers': {'X-A': 'b'}} -> {X-A=b} members 5"
             })
     void preloadsToWhomeverTheOrderSays(String example) throws Exception {
-        String[] parts = example.split(" -> ");
+        String[] parts = example.split(" -> ", -1);
         HttpResponse<String> answer = node.post("/v1/preload", parts[0].replace('\'', '"'));
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
         assertThat(AdminNode.json(answer.body()).at("/sent/id").textValue()).isEqualTo(FakeBackend.ID);

@@ -107,6 +107,7 @@ class AdminSendTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the node may close before a send completes; its reply is checked
     void whyNothingIsSentIsTold() {
         node.backend.send = () -> {
             throw new OverlayException("the disk is full");

@@ -179,6 +179,7 @@ class AdminTopicsTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the node may close before a send completes; its reply is checked
     void whatCannotBePublishedIsToldAndEndsTheConversation() {
         RecordingListener tooLong = new RecordingListener();
         socket("/v1/topics/news/publish", tooLong).sendBinary(ByteBuffer.wrap(new byte[1001]), true);
