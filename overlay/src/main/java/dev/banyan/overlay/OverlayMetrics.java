@@ -32,7 +32,10 @@ public final class OverlayMetrics implements MeterBinder {
     private static final Duration SAME_MOMENT = Duration.ofMillis(500);
 
     /** The timeout for a snapshot. If the node is too busy to respond, the previous snapshot is used. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The timeout for the first snapshot, without which the registry has no meters yet. */
+    private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
 
     /** Micrometer expects the unit separately from the name. */
     private static final List<String> UNITS = List.of("bytes", "seconds");
@@ -70,17 +73,17 @@ public final class OverlayMetrics implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         registrations.add(new Registration(registry, new HashMap<>()));
         toldNanos = System.nanoTime() - SAME_MOMENT.toNanos();
-        ask();
+        ask(BIND_TIMEOUT);
         node.ended().whenComplete((done, failure) -> end());
     }
 
     private double value(Key key) {
-        ask();
+        ask(REFRESH_TIMEOUT);
         return values.getOrDefault(key, Double.NaN);
     }
 
     /** Refreshes the snapshot unless it is recent. Only the thread that starts the refresh waits for it. */
-    private void ask() {
+    private void ask(Duration timeout) {
         CompletableFuture<?> answer;
         synchronized (asking) {
             if (!asked.isDone() || System.nanoTime() - toldNanos < SAME_MOMENT.toNanos()) {
@@ -90,7 +93,7 @@ public final class OverlayMetrics implements MeterBinder {
             asked = answer.whenComplete((done, failure) -> toldNanos = System.nanoTime());
         }
         try {
-            answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

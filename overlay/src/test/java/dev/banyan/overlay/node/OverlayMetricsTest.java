@@ -8,10 +8,15 @@ import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayMetrics;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -63,5 +68,22 @@ class OverlayMetricsTest {
                     case INFO -> "_info";
                     case GAUGE -> "";
                 };
+    }
+
+    @Test
+    void metersExistAfterBindingEvenIfTheNodeRespondsSlowly() {
+        Metric metric = new Metric(
+                "banyan_tree_attached", Metric.Kind.GAUGE, "", List.of(new Metric.Value(new TreeMap<>(), 1)));
+        Overlay slow = (Overlay) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Overlay.class},
+                (proxy, method, arguments) -> method.getName().equals("metrics")
+                        ? new CompletableFuture<>().completeOnTimeout(List.of(metric), 1200, TimeUnit.MILLISECONDS)
+                        : new CompletableFuture<>());
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+        new OverlayMetrics(slow).bindTo(registry);
+
+        assertThat(registry.find("banyan.tree.attached").gauge()).isNotNull();
     }
 }
