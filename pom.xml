@@ -43,11 +43,15 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- Flags that only newer JVMs know; set by the profile "newer-jvm". -->
     <banyan.jvm.args />
-    <!-- In the short life of most tests only the JVM's first compiler pays; for many seeds the profile "many-seeds" has both. -->
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
+    <!-- Most test JVMs end before the optimizing compiler pays off. -->
     <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
+    <!-- Error Prone's error-level checks and its most frequent warnings. All warnings triple the compile time, and run in the profile "long". -->
+    <banyan.lint>-XepDisableAllWarnings -Xep:FutureReturnValueIgnored -Xep:OperatorPrecedence -Xep:MissingSummary -Xep:LongDoubleConversion -Xep:NonApiType -Xep:InvalidInlineTag -Xep:UnusedMethod -Xep:UnusedVariable</banyan.lint>
+    <banyan.long>false</banyan.long>
+    <banyan.test.quiet>true</banyan.test.quiet>
     <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
-    <!-- Tests that are left out; the profile "long" leaves out none. -->
+    <!-- The tag of the tests that only the profile "long" runs. -->
     <banyan.excluded.tests>long</banyan.excluded.tests>
   </properties>
 
@@ -391,10 +395,15 @@
           <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC ${banyan.jvm.args}</argLine>
           <excludedGroups>${banyan.excluded.tests}</excludedGroups>
           <forkCount>2</forkCount>
+          <!-- Tests provoke warnings on purpose. Their output is in target/surefire-reports. -->
+          <redirectTestOutputToFile>${banyan.test.quiet}</redirectTestOutputToFile>
           <!-- Outside the test resources, which other modules share, so that it does not hide the server's logback.xml. -->
           <additionalClasspathElements>
             <element>${banyan.test.logging}</element>
           </additionalClasspathElements>
+          <systemPropertyVariables>
+            <banyan.long>${banyan.long}</banyan.long>
+          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -519,12 +528,13 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <failOnWarning>true</failOnWarning>
               <compilerArgs>
                 <arg>${banyan.javac.concat}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-Xplugin:ErrorProne ${banyan.lint} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -548,7 +558,7 @@
                     <arg>${banyan.javac.concat}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne ${banyan.lint} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -593,11 +603,13 @@
         <banyan.jvm.args>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</banyan.jvm.args>
       </properties>
     </profile>
-    <!-- Runs the tests that take minutes as well: mvn verify -Plong -->
+    <!-- Adds the slow tests, the full number of seeds and all of Error Prone's checks: mvn verify -Plong -->
     <profile>
       <id>long</id>
       <properties>
         <banyan.excluded.tests>none</banyan.excluded.tests>
+        <banyan.lint />
+        <banyan.long>true</banyan.long>
       </properties>
     </profile>
     <!-- The build of the launcher and of whoever only wants the library: neither tests nor checks, all output below

@@ -58,6 +58,7 @@
                 </goals>
                 <configuration>
                   <includes>
+                    <include>dev/banyan/tree/Cases.class</include>
                     <include>dev/banyan/tree/actor/Damage*.class</include>
                     <include>dev/banyan/tree/actor/MessageCodecContract*.class</include>
                   </includes>

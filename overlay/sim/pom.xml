@@ -42,6 +42,12 @@
       <dependencies>
         <dependency>
           <groupId>dev.banyan</groupId>
+          <artifactId>banyan-tree-builder</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.banyan</groupId>
           <artifactId>banyan-overlay</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

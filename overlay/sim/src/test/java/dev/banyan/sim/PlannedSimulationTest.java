@@ -11,7 +11,7 @@ class PlannedSimulationTest {
     private static final long SECOND = 1_000_000_000L;
 
     static LongStream seeds() {
-        return SimGroups.seeds().limit(8);
+        return SimGroups.seeds(8).limit(8);
     }
 
     private static SimGroup grown(long seed, int members, int fanOut) {

@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
@@ -31,12 +32,10 @@ final class SimGroups {
         return seeds(40);
     }
 
-    /** Those that were asked for, else so many. */
-    static LongStream seeds(int otherwise) {
+    /** Returns the seeds to run; see {@link Cases}. */
+    static LongStream seeds(int full) {
         Long only = Long.getLong("banyan.seed");
-        return only != null
-                ? LongStream.of(only)
-                : LongStream.rangeClosed(1, Integer.getInteger("banyan.seeds", otherwise));
+        return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, Cases.seeds(full));
     }
 
     /** How to run the calling test again with the simulation's seed alone. */

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.link.Frame;
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
@@ -153,7 +154,7 @@ class BulkCodecTest {
     @Test
     void randomBytesNeverThrowAndKeepTheBuffer() {
         int readable = 0;
-        for (long seed = 1; seed <= Integer.getInteger("banyan.fuzz", 100_000); seed++) {
+        for (long seed = 1; seed <= Cases.damagedMessages(); seed++) {
             Random random = new Random(seed);
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);

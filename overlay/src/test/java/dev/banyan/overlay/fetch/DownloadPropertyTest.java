@@ -14,6 +14,7 @@ import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.Routes;
 import dev.banyan.overlay.fetch.origin.TestSettings;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.tree.Cases;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cache stands for the group; {@code DownloadScenariosOnNodesTest} runs the same scenarios on real nodes. {@code -Dbanyan.downloads} sets their number.
  */
 class DownloadPropertyTest {
-    private static final int SEQUENCES = 1000;
+    private static final int SEQUENCES = 10_000;
     private static final HttpSettings SETTINGS = TestSettings.http("proxy = none", Map.of());
 
     @Test
@@ -42,7 +43,7 @@ class DownloadPropertyTest {
             throws IOException {
         ContentCache store = new ContentCache(directory, Long.MAX_VALUE);
         long first = Long.getLong("banyan.seed", 1);
-        int count = Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.downloads", SEQUENCES) : 1;
+        int count = Long.getLong("banyan.seed") == null ? Cases.count("banyan.downloads", SEQUENCES) : 1;
         int successes = 0;
         for (long seed = first; seed < first + count; seed++) {
             OriginScenario scenario = new OriginScenario(seed, 50);

@@ -2,6 +2,7 @@ package dev.banyan.overlay.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -18,7 +19,7 @@ class FrameDecoderTest {
     private static final LinkSettings SETTINGS = TestLinks.settings("");
     private static final FrameRules TREE = FrameRules.open(new LinkKind.Tree(1), SETTINGS);
     private static final FrameRules BULK = FrameRules.open(new LinkKind.Bulk("t"), SETTINGS);
-    private static final int SEEDS = Integer.getInteger("banyan.seeds", 40);
+    private static final int SEEDS = Cases.seeds(40);
 
     private final List<Frame> frames = new ArrayList<>();
     private final List<LinkReason> faults = new ArrayList<>();

@@ -3,6 +3,7 @@ package dev.banyan.overlay.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
@@ -84,7 +85,7 @@ class HandshakeCodecTest {
     @Test
     void answersEveryMutationWithAValueOrAHandshakeError() {
         byte[] magic = "BNYN".getBytes(StandardCharsets.US_ASCII);
-        for (int seed = 1; seed <= Integer.getInteger("banyan.fuzz", 100_000); seed++) {
+        for (int seed = 1; seed <= Cases.damagedMessages(); seed++) {
             Random random = new Random(seed);
             byte[] bytes = HandshakeCodec.encode(hello(new LinkKind.Bulk("transfer")));
             if (random.nextInt(4) == 0) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.management.ThreadMXBean;
 import dev.banyan.overlay.live.core.LiveFrame;
+import dev.banyan.tree.Cases;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever bytes come, they are read or refused, at a cost in proportion to their number. */
 class LiveDecoderFuzzTest {
-    private static final int CASES = Integer.getInteger("banyan.fuzz", 100_000) / 2;
+    private static final int CASES = Cases.damagedMessages() / 2;
     /** Objects on the heap for a byte on the wire: nodes of two short names each are the worst. */
     private static final int HEAP_PER_BYTE = 40;
     /** The decoder itself, buffers for texts, the error. */

@@ -7,6 +7,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.OriginScenario;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.tree.Cases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -36,7 +37,7 @@ class DownloadScenariosOnNodesTest {
     @Test
     void everyDownloadIsABodyThatTheOriginWouldHaveServedAndShareableContentIsDownloadedOnce() throws Exception {
         long first = Long.getLong("banyan.seed", 1);
-        int count = Long.getLong("banyan.seed") == null ? Integer.getInteger("banyan.seeds", 40) : 1;
+        int count = Long.getLong("banyan.seed") == null ? Cases.seeds(40) : 1;
         ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT);
         try (WebServer server = new WebServer().otherwise(this::answer);
                 Nodes nodes = new Nodes(directory)

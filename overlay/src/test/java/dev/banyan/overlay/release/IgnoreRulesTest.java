@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.tree.Cases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -178,7 +179,7 @@ class IgnoreRulesTest {
     /** More with {@code -Dbanyan.seeds=100}. */
     @Test
     void takesWhatGitTakes() throws Exception {
-        for (int seed = 0; seed < Integer.getInteger("banyan.seeds", 3); seed++) {
+        for (int seed = 0; seed < Cases.seeds(3); seed++) {
             Random random = new Random(seed);
             Path root = Files.createDirectory(temp.resolve("seed" + seed));
             assumeTrue(run(root, "git", "init", "-q").isEmpty(), "there is no git");

@@ -3,6 +3,7 @@ package dev.banyan.tree.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import dev.banyan.tree.Cases;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +14,7 @@ public final class Damage {
     /** Bytes; a JVM may load classes with the first messages. */
     private static final long HEAP_MOST = 16 << 20;
 
-    private static final int MESSAGES = Integer.getInteger("banyan.fuzz", 100_000);
+    private static final int MESSAGES = Cases.damagedMessages();
 
     private Damage() {}
 

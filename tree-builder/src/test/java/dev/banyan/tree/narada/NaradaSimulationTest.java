@@ -2,6 +2,7 @@ package dev.banyan.tree.narada;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Input;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class NaradaSimulationTest {
     /** Fewer than of others: each member tells each neighbour of all members. */
-    private static final int SEEDS = Math.max(1, Integer.getInteger("banyan.seeds", 40) / 8);
+    private static final int SEEDS = Math.max(1, Cases.seeds(40) / 8);
 
     private static void overSeeds(LongConsumer scenario) {
         overSeeds(SEEDS, scenario);

@@ -2,6 +2,7 @@ package dev.banyan.tree.nice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.Input;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class NiceSimulationTest {
-    private static final int SEEDS = Integer.getInteger("banyan.seeds", 40);
+    private static final int SEEDS = Cases.seeds(40);
 
     private static void overSeeds(LongConsumer scenario) {
         LongStream.rangeClosed(1, SEEDS).forEach(seed -> {

@@ -2,6 +2,7 @@ package dev.banyan.tree.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ class SimLinkFuzzTest {
     void linksKeepTheirPromisesUnderRandomFaults() {
         Integer only = Integer.getInteger("banyan.seed");
         long first = only == null ? 1 : only;
-        long last = only == null ? Integer.getInteger("banyan.seeds", 40) : only;
+        long last = only == null ? Cases.seeds(40) : only;
         long closed = 0;
         long received = 0;
         for (long seed = first; seed <= last; seed++) {

@@ -4,6 +4,7 @@ import static dev.banyan.tree.sim.ScriptedProcess.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.sim.ScriptedProcess.Do;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ class SimLinkTest {
 
     @Test
     void messagesArriveInOrderInSpiteOfJitterAndLoss() {
-        for (long seed = 1; seed <= Integer.getInteger("banyan.seeds", 40); seed++) {
+        for (long seed = 1; seed <= Cases.seeds(40); seed++) {
             ScriptedProcess from = new ScriptedProcess();
             ScriptedProcess to = ScriptedProcess.accepting();
             Simulation lossy = new Simulation(

@@ -140,8 +140,8 @@ class PackagesTest {
 
         assertThat(page)
                 .startsWith(".TH BANYAN 1 \"\" \"banyan " + VERSION + "\"")
-                .contains("\nbanyan \\- distributes ")
-                .contains("\n.SS banyan send\n", "\n.SS banyan transfers cancel\n", "\\fB\\-\\-wait WHAT\\fR")
+                .contains("\nbanyan \\- distribute ")
+                .contains("\n.SS banyan send\n", "\n.SS banyan transfers cancel\n", "\\fB\\-\\-wait COUNT\\fR")
                 .contains("(default: /etc/banyan/node.conf)");
     }
 }
