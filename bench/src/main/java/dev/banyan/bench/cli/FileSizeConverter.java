@@ -22,7 +22,7 @@ final class FileSizeConverter implements ITypeConverter<Long> {
         }
         try {
             return Math.multiplyExact(
-                    Long.parseLong(matcher.group(1)), 1L << UNIT_BITS * UNITS.indexOf(matcher.group(2)));
+                    Long.parseLong(matcher.group(1)), 1L << (UNIT_BITS * UNITS.indexOf(matcher.group(2))));
         } catch (ArithmeticException e) {
             throw new TypeConversionException("is too large: " + text);
         }

@@ -28,6 +28,7 @@ final class ProgressWatcher implements Watcher, AutoCloseable {
     }
 
     /** @param tellEvery how often a line is written where stderr is no terminal */
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with its executor
     ProgressWatcher(Console console, String task, Duration tellEvery) {
         this.console = console;
         this.task = task;

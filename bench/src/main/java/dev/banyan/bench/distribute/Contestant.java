@@ -38,7 +38,11 @@ public enum Contestant {
         return label;
     }
 
-    /** @throws IllegalArgumentException naming those there are */
+    /**
+     * Returns the system with this label.
+     *
+     * @throws IllegalArgumentException naming those there are
+     */
     public static Contestant of(String label) {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label.equals(label))

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /** The processes of one contestant, one on each host; the first is the source. */
 abstract class Crew {
-    static final Duration PATIENCE = Duration.ofSeconds(120);
-    static final Duration TRANSFER_TIME = Duration.ofSeconds(3600);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TRANSFER_TIME = Duration.ofHours(1);
     /**
      * Threads of compilers are all there from the beginning, for {@link PartProcess#compileLast}. New objects have room for many transfers:
      * a collection of 10 ms stands still for 60 to 200 where 17 processes share two processors, and with 17 MB each had one in every transfer.

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Nodes of a group. */
 final class GroupCrew extends Crew {
-    private static final Duration TREE_TIME = Duration.ofSeconds(180);
+    private static final Duration TREE_TIME = Duration.ofMinutes(3);
     /** So many join at a time: where dozens do at once, on few processors, they take each other for dead. */
     private static final int JOINING_MAX = 4;
 

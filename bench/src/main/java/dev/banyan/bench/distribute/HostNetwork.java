@@ -139,9 +139,9 @@ final class HostNetwork implements Hosts, AutoCloseable {
 
     private static void removeLeftOvers() {
         for (String line : Shell.run("ip", "netns", "list").lines().toList()) {
-            String name = line.split(" ")[0];
+            String name = line.split(" ", 2)[0];
             if (name.matches(PREFIX + "\\d+-.*")) {
-                long owner = Long.parseLong(name.substring(PREFIX.length()).split("-")[0]);
+                long owner = Long.parseLong(name.substring(PREFIX.length()).split("-", 2)[0]);
                 if (ProcessHandle.of(owner).isEmpty()) {
                     Shell.run("ip", "netns", "delete", name);
                 }
@@ -158,7 +158,6 @@ final class HostNetwork implements Hosts, AutoCloseable {
                 Shell.run("ip", "netns", "delete", namespace);
             } catch (BenchException e) {
                 // It was not made, or is gone; what cannot be removed, the next run removes.
-                continue;
             }
         }
     }

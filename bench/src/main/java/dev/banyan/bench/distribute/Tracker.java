@@ -55,6 +55,8 @@ final class Tracker implements AutoCloseable {
         first.countDown();
     }
 
+    // The buffer is allocated here or by the benchmark, with an array of its own.
+    @SuppressWarnings("ByteBufferBackingArray")
     private synchronized byte[] answer(byte[] address, int port) {
         ByteBuffer asking = ByteBuffer.allocate(PEER_BYTES)
                 .put(address)

@@ -18,7 +18,11 @@ public final class Loopback {
     /** What a thread does with a socket. */
     @FunctionalInterface
     public interface Work {
-        /** @throws IOException when the peer goes */
+        /**
+         * Serves one connection.
+         *
+         * @throws IOException when the peer goes
+         */
         void run() throws IOException;
     }
 

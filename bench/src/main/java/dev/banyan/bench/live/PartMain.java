@@ -27,14 +27,21 @@ public final class PartMain {
 
     private PartMain() {}
 
-    /** @param args the class of the {@link Part} */
+    /**
+     * Runs a part until its standard input ends.
+     *
+     * @param args the class of the {@link Part}
+     */
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
         // What libraries print must not come between the answers.
         System.setOut(System.err);
         LogLevel.warn.apply();
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        Part part = (Part) Class.forName(args[0]).getDeclaredConstructor().newInstance();
+        Part part = Class.forName(args[0])
+                .asSubclass(Part.class)
+                .getDeclaredConstructor()
+                .newInstance();
         try {
             obey(part, orders, answers);
         } finally {

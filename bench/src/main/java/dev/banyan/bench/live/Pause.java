@@ -7,12 +7,20 @@ import java.util.concurrent.locks.LockSupport;
 public final class Pause {
     private Pause() {}
 
-    /** @throws BenchException if the thread is interrupted */
+    /**
+     * Sleeps for the given time.
+     *
+     * @throws BenchException if the thread is interrupted
+     */
     public static void of(Duration time) {
         until(System.nanoTime() + time.toNanos());
     }
 
-    /** @throws BenchException if the thread is interrupted */
+    /**
+     * Sleeps until {@link System#nanoTime} reaches the given value.
+     *
+     * @throws BenchException if the thread is interrupted
+     */
     public static void until(long nanos) {
         for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
             LockSupport.parkNanos(left);

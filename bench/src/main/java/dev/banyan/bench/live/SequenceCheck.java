@@ -28,7 +28,11 @@ public final class SequenceCheck {
         next = first;
     }
 
-    /** @return whether the number is new */
+    /**
+     * Records a received sequence number.
+     *
+     * @return whether the number is new
+     */
     public boolean accept(long number) {
         if (number == next && complete == next) {
             complete++;

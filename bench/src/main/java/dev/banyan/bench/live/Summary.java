@@ -12,7 +12,11 @@ import java.util.Collection;
  * @param runs how many there were
  */
 public record Summary(double median, double min, double max, int runs) {
-    /** @throws IllegalArgumentException if there are none, or one is no number */
+    /**
+     * Summarizes measurements.
+     *
+     * @throws IllegalArgumentException if there are none, or one is no number
+     */
     public static Summary of(Collection<Double> values) {
         double[] sorted =
                 values.stream().mapToDouble(Double::doubleValue).sorted().toArray();

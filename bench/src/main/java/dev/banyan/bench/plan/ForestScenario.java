@@ -43,7 +43,11 @@ public record ForestScenario(
         }
     }
 
-    /** @throws IllegalArgumentException if the limit cannot reach all in all stripes */
+    /**
+     * Plans the forest and measures it.
+     *
+     * @throws IllegalArgumentException if the limit cannot reach all in all stripes
+     */
     public ForestFigures run() {
         ForestRoster roster = ForestRoster.uniform(topology.size(), source, limit);
         Forest forest = Forest.plan(topology::oneWayNanos, roster, settings);
@@ -55,7 +59,7 @@ public record ForestScenario(
                 limit,
                 max(forest, this::children),
                 max(forest, this::interiorStripes),
-                millis(longest(forest)),
+                millis((double) longest(forest)),
                 compared.ofMean(),
                 compared.ofMax(),
                 backups(forest),
@@ -64,7 +68,7 @@ public record ForestScenario(
                                 forest.interiorCount(s),
                                 forest.depth(s),
                                 millis(forest.meanDelayNanos(s)),
-                                millis(forest.maxDelayNanos(s))))
+                                millis((double) forest.maxDelayNanos(s))))
                         .toList(),
                 afterLeaves(forest));
     }

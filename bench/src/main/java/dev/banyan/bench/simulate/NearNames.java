@@ -3,6 +3,7 @@ package dev.banyan.bench.simulate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Finds the names that somebody may have meant. */
@@ -26,14 +27,14 @@ final class NearNames {
 
     /** 0 to 1: the part of their pairs of letters that both have (Dice 1945); case does not matter. */
     private static double likeness(String a, String b) {
-        TreeSet<String> pairsOfA = pairs(a);
-        TreeSet<String> pairsOfB = pairs(b);
+        SortedSet<String> pairsOfA = pairs(a);
+        SortedSet<String> pairsOfB = pairs(b);
         int all = pairsOfA.size() + pairsOfB.size();
         pairsOfA.retainAll(pairsOfB);
         return all == 0 ? 0 : 2.0 * pairsOfA.size() / all;
     }
 
-    private static TreeSet<String> pairs(String text) {
+    private static SortedSet<String> pairs(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         TreeSet<String> pairs = new TreeSet<>();
         for (int i = 0; i + 2 <= lower.length(); i++) {

@@ -4,6 +4,7 @@ import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -29,7 +30,7 @@ final class NiceInvariants {
      *
      * @return what was wrong in every look so far; empty once each statement has held once
      */
-    List<String> remember(TreeMap<NodeId, List<Roster>> clustersOfLiving) {
+    List<String> remember(SortedMap<NodeId, List<Roster>> clustersOfLiving) {
         clusters.clear();
         clusters.putAll(clustersOfLiving);
         found.clear();

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -17,7 +18,7 @@ final class NicePaths implements DataPaths {
     private final TreeMap<Integer, List<Roster>> clusters = new TreeMap<>();
 
     /** @param clusters those of each member, layer 0 first; the list is copied */
-    NicePaths(TreeMap<Integer, List<Roster>> clusters) {
+    NicePaths(SortedMap<Integer, List<Roster>> clusters) {
         this.clusters.putAll(clusters);
     }
 
@@ -54,7 +55,7 @@ final class NicePaths implements DataPaths {
     }
 
     /** The clusters as the members' builders have them now. */
-    static NicePaths of(TreeMap<NodeId, WatchedBuilder> builders) {
+    static NicePaths of(SortedMap<NodeId, WatchedBuilder> builders) {
         TreeMap<Integer, List<Roster>> clusters = new TreeMap<>();
         builders.forEach((node, builder) -> clusters.put(SimNames.index(node), builder.clusters()));
         return new NicePaths(clusters);

@@ -5,7 +5,7 @@ import dev.banyan.tree.narada.MeshView;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param mesh with Narada, from every member; else null
  * @param stretches delays along those paths over direct ones
  */
+@SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record PlainForwarding(@Nullable PathFigures nice, @Nullable MeshFigures mesh, double[] stretches) {
     static PlainForwarding of(
-            BuilderProtocol protocol, SimulationWorld world, TreeMap<NodeId, WatchedBuilder> builders) {
+            BuilderProtocol protocol, SimulationWorld world, SortedMap<NodeId, WatchedBuilder> builders) {
         if (protocol == BuilderProtocol.NICE) {
             PathQuality paths = PathQuality.of(world.topology(), world.source(), NicePaths.of(builders));
             return new PlainForwarding(paths.figures(), null, paths.stretches());

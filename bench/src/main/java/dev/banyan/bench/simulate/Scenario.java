@@ -9,15 +9,15 @@ public enum Scenario {
     /** Five rounds, 100 s apart; in each, 16 members fall silent for ever within 10 s (the schedule of NICE's paper). */
     CHURN("churn", 0, Duration.ofSeconds(500)),
     /** A tenth of the members die at once. */
-    CRASH_10("crash-10", 0.1, Duration.ofSeconds(120)),
+    CRASH_10("crash-10", 0.1, Duration.ofMinutes(2)),
     /** Three tenths of the members die at once. */
-    CRASH_30("crash-30", 0.3, Duration.ofSeconds(120)),
+    CRASH_30("crash-30", 0.3, Duration.ofMinutes(2)),
     /** Half of the members die at once. */
-    CRASH_50("crash-50", 0.5, Duration.ofSeconds(120)),
+    CRASH_50("crash-50", 0.5, Duration.ofMinutes(2)),
     /** All join within 10 s; nothing else. */
     JOIN_STORM("join-storm", 0, Duration.ZERO),
     /** Half of the members cannot reach the other half for 60 s. */
-    PARTITION("partition", 0, Duration.ofSeconds(180));
+    PARTITION("partition", 0, Duration.ofMinutes(3));
 
     /** Rounds of {@link #CHURN}. */
     static final int CHURN_ROUNDS = 5;

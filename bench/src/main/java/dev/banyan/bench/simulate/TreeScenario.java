@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -159,7 +160,7 @@ public final class TreeScenario {
                 convergence.sample(second, treeQuality());
             }
             if (second == plan.duration().toSeconds()) {
-                control = ControlBytes.perSecond(simulation.metrics(), plan.members(), second);
+                control = ControlBytes.perSecond(simulation.metrics(), plan.members(), (double) second);
             }
             progress.accept(second);
         }
@@ -174,7 +175,7 @@ public final class TreeScenario {
         return PathQuality.of(world.topology(), world.source(), new TreePaths(group));
     }
 
-    private TreeMap<NodeId, WatchedBuilder> livingBuilders() {
+    private SortedMap<NodeId, WatchedBuilder> livingBuilders() {
         TreeMap<NodeId, WatchedBuilder> living = new TreeMap<>();
         for (SimNode node : group.alive()) {
             WatchedBuilder builder = builders.get(node.id());
@@ -229,7 +230,7 @@ public final class TreeScenario {
         return lasting.stream().findFirst().map(why -> what + why + " (and " + (lasting.size() - 1) + " more)");
     }
 
-    private TreeMap<NodeId, List<Roster>> rosters() {
+    private SortedMap<NodeId, List<Roster>> rosters() {
         TreeMap<NodeId, List<Roster>> rosters = new TreeMap<>();
         livingBuilders().forEach((node, builder) -> rosters.put(node, builder.clusters()));
         return rosters;

@@ -33,7 +33,7 @@ class FanoutBenchCommandTest {
     void waitsForCompilersOnlyWhenAsked() {
         assertThat(options().warmUps()).isEqualTo(new WarmUps(Duration.ZERO, Duration.ofSeconds(15), SHORT));
         assertThat(options("--first-warm-up", "240").warmUps())
-                .isEqualTo(new WarmUps(Duration.ofSeconds(240), SHORT, SHORT));
+                .isEqualTo(new WarmUps(Duration.ofMinutes(4), SHORT, SHORT));
     }
 
     @Test

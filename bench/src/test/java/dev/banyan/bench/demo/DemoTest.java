@@ -71,7 +71,7 @@ class DemoTest {
         assertThat(screen.story()
                         .lines()
                         .filter(line -> line.matches(".+ lost its parent .+; re-attached to .+ after .+ ms.*"))
-                        .filter(line -> !screen.story().contains("killing " + line.split(" lost its parent ")[0])))
+                        .filter(line -> !screen.story().contains("killing " + line.split(" lost its parent ", 2)[0])))
                 .hasSize(report.reattachments());
         assertThat(screen.story())
                 .contains(

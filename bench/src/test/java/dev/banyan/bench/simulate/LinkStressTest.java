@@ -42,7 +42,7 @@ class LinkStressTest {
 
     private static SimulationFigures figures(int members, long seed) {
         SimulationPlan plan = new SimulationPlan(
-                BuilderProtocol.NICE, members, seed, 4, Duration.ofSeconds(120), Optional.empty(), Scenario.NONE);
+                BuilderProtocol.NICE, members, seed, 4, Duration.ofMinutes(2), Optional.empty(), Scenario.NONE);
         SimulationWorld world = SimulationWorld.ofTransitStub(plan, ROUTERS, Optional.empty());
         SimulationRun run = new TreeScenario(plan, world).run(second -> {});
         assertThat(run.broken()).isEmpty();

@@ -45,6 +45,7 @@ public final class CodecSizes implements WireSizes {
         return others - WireBytes.of(List.of()) + WireBytes.of(changes.entries(), this::bytesOf);
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is a fast path; equal objects take the slow one
     private int bytesOf(Entry entry) {
         int place = (entry.owner().hashCode() + (int) entry.number()) & (measured.length - 1);
         Measured there = measured[place];

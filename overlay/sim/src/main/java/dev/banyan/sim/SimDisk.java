@@ -111,7 +111,11 @@ public final class SimDisk {
         return storeFreeNanos - now;
     }
 
-    /** @return whether there was room */
+    /**
+     * Allocates disk space.
+     *
+     * @return whether there was room
+     */
     boolean store(long bytes) {
         if (bytes > freeBytes) {
             return false;

@@ -48,7 +48,11 @@ public final class SimNode implements SimProcess {
     /** Lets the node send a stream. */
     record SendStream(SimProducer producer, int chunkBytes, int stripes) {}
 
-    /** The node asks all members. @param members names of those that are to answer */
+    /**
+     * The node asks all members.
+     *
+     * @param members names of those that are to answer
+     */
     record Ask(StateMessage.Asked question, List<String> members) {}
 
     /** The node writes its value in a table; without bytes it removes it. */

@@ -75,7 +75,11 @@ public final class SimOrigin {
         return (long) (bytes * (1e9 / bytesPerSecond));
     }
 
-    /** @return whether the bytes were sent; else to be asked again */
+    /**
+     * Sends bytes to a member if bandwidth allows.
+     *
+     * @return whether the bytes were sent; else to be asked again
+     */
     boolean send(String key, NodeId member, int bytes) {
         if (member.equals(silenced)) {
             return false;

@@ -75,7 +75,11 @@ final class SimShell {
         nextNanos = Math.min(nextNanos, nowNanos + delayNanos);
     }
 
-    /** @return whether there was something to do */
+    /**
+     * Runs the tasks that are due.
+     *
+     * @return whether there was something to do
+     */
     boolean doWhatIsDue() {
         if (nextNanos > nowNanos) {
             return false;

@@ -7,6 +7,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -64,7 +65,7 @@ public final class SimSubscriber {
     }
 
     /** How far each stream has been read. */
-    public TreeMap<StreamId, Reading> readings() {
+    public SortedMap<StreamId, Reading> readings() {
         return readings;
     }
 

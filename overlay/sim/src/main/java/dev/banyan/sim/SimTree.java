@@ -42,7 +42,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     /** Is told of the other end of a link. */
     interface PeerVisitor {
-        /** @param index of the peer in the engine */
+        /**
+         * Visits one peer.
+         *
+         * @param index of the peer in the engine
+         */
         void visit(NodeId peer, int index);
     }
 
@@ -165,7 +169,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         node.group().linkOffered(shell.now(), from, kind.reservation(), hello.request());
     }
 
-    /** @return whether the dial was for a tree link */
+    /**
+     * Handles an opened link.
+     *
+     * @return whether the dial was for a tree link
+     */
     boolean opened(long link) {
         At at = at(link);
         if (at != null) {
@@ -181,7 +189,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         tellChildrenOfBeacons();
     }
 
-    /** @return whether it was a tree link */
+    /**
+     * Handles a closed link.
+     *
+     * @return whether it was a tree link
+     */
     boolean closed(long link, String cause, boolean processGone) {
         At at = at(link);
         if (at == null) {

@@ -17,10 +17,18 @@ public interface WireSizes {
     /** A control frame of a bulk link. */
     int bulk(BulkFrame frame);
 
-    /** A page of digests on a bulk link. @param digestBytes of its digests alone */
+    /**
+     * A page of digests on a bulk link.
+     *
+     * @param digestBytes of its digests alone
+     */
     int page(int digestBytes);
 
-    /** A chunk on a bulk link. @param fileBytes of the file alone */
+    /**
+     * A chunk on a bulk link.
+     *
+     * @param fileBytes of the file alone
+     */
     int chunk(int fileBytes);
 
     /** The first message of a dialler. */

@@ -9,6 +9,7 @@ import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,8 +75,8 @@ class CalmNetworkTest {
     /** Frozen at the same time, an inner node is suspected by the same children at the same time, give or take a ping. */
     @Test
     void aFrozenNodeIsSuspectedAtTheSameTimeAsWithoutCalm() {
-        TreeMap<NodeId, Long> calm = orphanedAfterFreeze(true);
-        TreeMap<NodeId, Long> told = orphanedAfterFreeze(false);
+        SortedMap<NodeId, Long> calm = orphanedAfterFreeze(true);
+        SortedMap<NodeId, Long> told = orphanedAfterFreeze(false);
         assertThat(calm).isNotEmpty();
         assertThat(told).isNotEmpty();
         long sooner = calm.values().stream().min(Long::compare).orElseThrow();
@@ -83,7 +84,7 @@ class CalmNetworkTest {
         assertThat(Math.abs(sooner - soonerTold) / 1_000_000).isLessThanOrEqualTo(300);
     }
 
-    private static TreeMap<NodeId, Long> orphanedAfterFreeze(boolean mayBeCalm) {
+    private static SortedMap<NodeId, Long> orphanedAfterFreeze(boolean mayBeCalm) {
         SimGroup group = group(mayBeCalm);
         Simulation simulation = group.simulation();
         SimNode inner = group.alive().stream()

@@ -72,7 +72,7 @@ class FetchSimulationTest {
         for (int i = 0; i < 1 + random.nextInt(MEMBERS); i++) {
             int client = random.nextInt(MEMBERS);
             clients.add(client);
-            group.simulation().runFor(Duration.ofMillis(random.nextInt(5) * random.nextInt(100)));
+            group.simulation().runFor(Duration.ofMillis((long) random.nextInt(5) * random.nextInt(100)));
             group.want(client, KEY);
         }
         getIt(group, clients, Duration.ofSeconds(20));

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -54,7 +55,7 @@ class FileScenarioTest {
     }
 
     /** All but those have the file, those have failed, and the source knows exactly that. */
-    private static void endsWell(SimGroup group, TransferId id, TreeSet<Integer> failing) {
+    private static void endsWell(SimGroup group, TransferId id, SortedSet<Integer> failing) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + 120 * SECOND;
         while (!isKnown(group, id) && simulation.nowNanos() < limit) {

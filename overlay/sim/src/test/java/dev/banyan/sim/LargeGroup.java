@@ -67,7 +67,10 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     private static final CborCodec<TreeMessage> TREE_CODEC = CborCodec.ofTreeMessages(1 << 20);
     private static final CborCodec<TransferMessage> TRANSFER_CODEC = TransferJacksonModule.codec(1 << 20);
     private static final CborCodec<StateMessage> STATE_CODEC = StateJacksonModule.codec(1 << 20);
+
+    @SuppressWarnings("UnusedVariable") // consumes the encodings, so that the JIT compiler cannot drop their cost
     private long encodedBytes;
+
     private Member older = new Member(SELF, new Rank(0, 2, SELF), CHILDREN, "");
     private @Nullable TransferMessage latest;
     private long beacons;

@@ -257,7 +257,6 @@ class StateSimulationTest {
     void oneChangeIsOneMessageForEachMemberAndNothingIsSaidWhileNothingChanges(TestReporter reporter) {
         int members = Integer.getInteger("banyan.members", 200);
         SimGroup group = large(members);
-        Simulation simulation = group.simulation();
         Audience audience = new Audience("n" + members / 2);
         group.watchValues(audience);
         long calm = messagesWithinFiveSeconds(group);

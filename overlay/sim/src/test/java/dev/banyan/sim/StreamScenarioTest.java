@@ -231,7 +231,7 @@ class StreamScenarioTest {
         StreamId stream = publishingTen(group);
         group.publish(stream, 60_000, 1000, false);
         group.simulation().freeze(leaf);
-        group.simulation().runFor(Duration.ofMillis(2000));
+        group.simulation().runFor(Duration.ofSeconds(2));
         group.publish(stream, 1, 1000, true);
         group.simulation().runFor(Duration.ofMillis(500));
         assertThat(SimGroups.publisher(group, stream).receipts())

@@ -277,7 +277,7 @@ final class StreamStorm {
 
     private Optional<String> lacksOf(SimNode node, StreamId stream, SimSubscriber.Reading reading) {
         boolean goesOn = group.node(stream.publisher()).isPresent() && !closed.contains(stream);
-        boolean done = reading.ended() || goesOn && reading.last() >= group.published(stream);
+        boolean done = reading.ended() || (goesOn && reading.last() >= group.published(stream));
         return done
                 ? Optional.empty()
                 : Optional.of(node.id() + " has " + stream + " up to " + reading.last() + " of "

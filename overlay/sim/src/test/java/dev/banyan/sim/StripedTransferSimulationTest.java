@@ -169,7 +169,7 @@ class StripedTransferSimulationTest {
         for (long seed = 1; seed <= 8; seed++) {
             SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
             TransferId id = group.send(0, FILE, CHUNK, STRIPES);
-            double seconds = untilAllHaveIt(group, id, Duration.ofSeconds(120));
+            double seconds = untilAllHaveIt(group, id, Duration.ofMinutes(2));
             assertThat(seconds).as("seed %d", seed).isLessThan(1.1 * FILE * 8.0 / NARROW_UPLINK);
             assertThat(sourceCopies(group, id)).as("seed %d", seed).isLessThanOrEqualTo(1.1);
             // By stripes each sends three quarters or more; the last of a chain sends next to nothing.
@@ -199,7 +199,7 @@ class StripedTransferSimulationTest {
             simulation.runFor(Duration.ofMillis(random.nextInt(1000)));
             SimGroups.freeze(simulation, 1 + random.nextInt(8), random.nextLong(1_000_000_000L, 3_000_000_000L));
         }
-        untilAllHaveIt(group, id, Duration.ofSeconds(120));
+        untilAllHaveIt(group, id, Duration.ofMinutes(2));
         // A member that stays with the source has it send a quarter more.
         assertThat(sourceCopies(group, id)).as(SimGroups.rerun(simulation)).isLessThan(1.25);
     }

@@ -142,6 +142,7 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     private void open(LinkListener listener) {
         if (over) {
             listener.closed(lapsed());

@@ -149,6 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * peer to close its own, because a socket closed with unread input resets the connection and may destroy the
      * farewell on its way.
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the timer is never cancelled, and closing twice is harmless
     void finish(Outbound outbound, @Nullable ByteBuf lastFrame) {
         become(new Draining(outbound));
         decoder.stop();
@@ -169,6 +170,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes at once, without a farewell. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     void closeSocket() {
         ChannelHandlerContext encrypted =
                 tls == null ? null : channel.pipeline().context(tls);
@@ -232,6 +234,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void shutdownOutput() {
         if (channel instanceof DuplexChannel duplex && channel.isActive()) {
             duplex.shutdownOutput();

@@ -76,6 +76,7 @@ final class DelayLine {
         heldBytes = 0;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void schedule() {
         Held head = line.peek();
         if (!scheduled && head != null) {

@@ -26,6 +26,7 @@ final class DialStage implements Stage {
         timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     void sayHello() {
         connection
                 .channel()

@@ -38,6 +38,7 @@ final class DownLimit extends GlobalTrafficShapingHandler {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the outcome is reported through the promise
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         context.write(message, promise);
     }

@@ -183,22 +183,22 @@ final class HandshakeCodec {
 
     private static LinkKind kind(JsonNode map) throws HandshakeException {
         String kind = text(map, "kind", 16);
-        switch (kind) {
-            case "tree":
-                JsonNode reservation = map.path("reservation");
-                if (!reservation.isIntegralNumber() || !reservation.canConvertToLong()) {
-                    throw bad("field 'reservation' is not a number");
-                }
-                return new LinkKind.Tree(
-                        reservation.longValue(),
-                        map.has("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
-            case "bulk":
-                return new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
-            case "repair":
-                return new LinkKind.Repair();
-            default:
-                throw bad("unknown link kind '" + Texts.printable(kind) + "'");
+        return switch (kind) {
+            case "tree" -> treeKind(map);
+            case "bulk" -> new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
+            case "repair" -> new LinkKind.Repair();
+            default -> throw bad("unknown link kind '" + Texts.printable(kind) + "'");
+        };
+    }
+
+    private static LinkKind treeKind(JsonNode map) throws HandshakeException {
+        JsonNode reservation = map.path("reservation");
+        if (!reservation.isIntegralNumber() || !reservation.canConvertToLong()) {
+            throw bad("field 'reservation' is not a number");
         }
+        return new LinkKind.Tree(
+                reservation.longValue(),
+                map.has("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
     }
 
     private static int number(JsonNode map, String field) throws HandshakeException {

@@ -57,6 +57,7 @@ public final class LinkService implements AutoCloseable {
      *
      * @throws LinkServiceException if the port cannot be bound or epoll was asked for and does not load
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the start has failed; nobody waits for the threads to end
     public static LinkService start(Wiring wiring) {
         LinkTransport transport =
                 new LinkTransport(wiring.settings(), wiring.identity().node().name());
@@ -157,6 +158,7 @@ public final class LinkService implements AutoCloseable {
         return transport.nextGroupLoop();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void admit(Channel channel) {
         if (over.get()) {
             channel.close();
@@ -171,6 +173,7 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void accept(Channel channel) {
         Connection connection;
         try {
@@ -189,6 +192,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     /** Says why, if the peer can read it, and closes without waiting: a flood must not hold sockets. Under TLS nothing is said without a handshake. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void turnAway(Channel channel, LinkReason reason, String has) {
         String text = runtime.identity().node() + " has reached its limit of " + has;
         runtime.fault(Connection.remote(channel), reason, text);
@@ -300,6 +304,7 @@ public final class LinkService implements AutoCloseable {
                 .addListener((ChannelFutureListener) done -> connected(done, address, call));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void connected(ChannelFuture done, InetSocketAddress address, DialStage.Call call) {
         Connection connection = done.channel().pipeline().get(Connection.class);
         if (done.isSuccess() && connection != null && !over.get()) {
@@ -348,6 +353,7 @@ public final class LinkService implements AutoCloseable {
      * The first half of {@link #abort}: all sockets are reset and no new ones are taken, but the event loops still run, so that
      * whoever works on them can give back what it holds.
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     public void reset() {
         if (over.compareAndSet(false, true)) {
             runtime.stopping(true);
@@ -369,6 +375,7 @@ public final class LinkService implements AutoCloseable {
      * Blocks, except on an event loop of this service.
      */
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     public void close() {
         if (over.get()) {
             return;

@@ -73,6 +73,7 @@ abstract class Outbound {
     }
 
     /** One listener for the last buffer tells of all: what is written in order is taken in order. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     final void toSocket(List<ByteBuf> buffers) {
         long bytes = 0;
         for (int i = 0; i < buffers.size() - 1; i++) {

@@ -116,6 +116,7 @@ final class LiveLogs {
         List.copyOf(logs.keySet()).forEach(this::discard);
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is a fast path; equal objects take the slow one
     private Log log(StreamId stream) {
         Log known = latest;
         if (known != null && stream == latestId) {

@@ -327,6 +327,7 @@ public final class LiveShell implements LiveStreams {
     }
 
     /** Does something on the event loop after that time, unless that has stopped by then. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     void after(Duration delay, Runnable task) {
         try {
             wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);

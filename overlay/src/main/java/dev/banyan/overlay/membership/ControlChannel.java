@@ -48,6 +48,8 @@ public final class ControlChannel implements TreePost {
     }
 
     @Override
+    // Control mail is delivered at most once, so a failure needs no handling.
+    @SuppressWarnings("FutureReturnValueIgnored")
     public void send(TreeMail mail) {
         long nanos = delay.oneWayNanos(mail.to());
         if (nanos == 0) {

@@ -43,7 +43,7 @@ final class ControlPort {
         try {
             // A node that was just ended closes the connection like one that does not know TLS; a second look finds it
             // gone.
-            boolean answered = answersTls(address) || encrypted && answersTls(address);
+            boolean answered = answersTls(address) || (encrypted && answersTls(address));
             if (answered == encrypted) {
                 return Optional.empty();
             }

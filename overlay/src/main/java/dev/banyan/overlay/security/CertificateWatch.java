@@ -103,7 +103,7 @@ public final class CertificateWatch {
     private void warn() {
         Instant now = clock.instant();
         Expiry expiry = tls.expiry();
-        if (!expiry.isNear(now) || warned != null && now.isBefore(warned.plus(WARN_EVERY))) {
+        if (!expiry.isNear(now) || (warned != null && now.isBefore(warned.plus(WARN_EVERY)))) {
             return;
         }
         warned = now;

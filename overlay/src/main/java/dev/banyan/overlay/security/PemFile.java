@@ -59,7 +59,11 @@ public record PemFile(Path file, List<Block> blocks) {
 
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", BINARY);
 
-    /** @throws IOException if the file cannot be read, or has nothing in PEM; the reason says what to do */
+    /**
+     * Reads a PEM file.
+     *
+     * @throws IOException if the file cannot be read, or has nothing in PEM; the reason says what to do
+     */
     public static PemFile read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
@@ -104,7 +108,11 @@ public record PemFile(Path file, List<Block> blocks) {
         return certificates;
     }
 
-    /** @throws IOException if there is no key that can be read without a password; the reason says what to do */
+    /**
+     * Returns the private key in the file.
+     *
+     * @throws IOException if there is no key that can be read without a password; the reason says what to do
+     */
     public PrivateKey key() throws IOException {
         Block block = blocks.stream()
                 .filter(Block::isKey)

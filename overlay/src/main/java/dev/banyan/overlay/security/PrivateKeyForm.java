@@ -67,7 +67,7 @@ final class PrivateKeyForm {
             int bytes = length - 0x80;
             length = 0;
             for (int i = 0; i < bytes && der.hasRemaining(); i++) {
-                length = length << 8 | der.get() & 0xFF;
+                length = (length << 8) | (der.get() & 0xFF);
             }
         }
         if (length < 0 || length > der.remaining()) {

@@ -60,7 +60,9 @@ final class Rehearsal {
             EmbeddedChannel server, EmbeddedChannel client, SslHandler accepting, SslHandler dialling) {
         try {
             for (int turn = 0; turn < TURNS_MAX; turn++) {
-                boolean moved = pass(client, server) | pass(server, client);
+                boolean sent = pass(client, server);
+                boolean answered = pass(server, client);
+                boolean moved = sent || answered;
                 if (!moved
                         && accepting.handshakeFuture().isDone()
                         && dialling.handshakeFuture().isDone()) {

@@ -71,7 +71,11 @@ public final class QuestionDesk {
 
     /** Somebody at this node who answers questions of one topic. */
     interface Answerer {
-        /** @return empty if it has no answer; on any thread */
+        /**
+         * Computes the response to a query.
+         *
+         * @return empty if it has no answer; on any thread
+         */
         CompletableFuture<Optional<Value>> answer(Value question);
     }
 
@@ -158,6 +162,7 @@ public final class QuestionDesk {
         return new Value(bytes);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the timeout is cancelled through the stage that triggers it
     CompletableFuture<Gathered> ask(String topic, Value question, Duration atMost, List<String> to) {
         if (atMost.toMillis() < 1 || atMost.compareTo(LONGEST) > 0) {
             throw new OverlayException("the query timeout must be between 1 ms and 1 h, was " + Durations.text(atMost));
@@ -196,6 +201,7 @@ public final class QuestionDesk {
     // ---- what the group tells; on its event loop
 
     /** This node is asked. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     public void asked(long id, String topic, Value question) {
         Answerer answerer = answerers.get(topic);
         if (answerer == null) {

@@ -27,7 +27,11 @@ public final class Tables {
     /** Takes what this node writes to the group. */
     @FunctionalInterface
     public interface Writer {
-        /** @return fails with an {@link OverlayException} if there is no room */
+        /**
+         * Writes or removes this node's value in a table.
+         *
+         * @return fails with an {@link OverlayException} if there is no room
+         */
         CompletionStage<Done> put(String table, Optional<Value> value);
     }
 

@@ -135,6 +135,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Publishes what is held, and nothing more. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private CompletableFuture<Done> end(String why) {
         handOver(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();

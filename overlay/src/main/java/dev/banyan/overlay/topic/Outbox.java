@@ -105,7 +105,7 @@ final class Outbox {
     /** What is to go to the log now: a batch that is full, or any if nothing is on its way and none is gathered, or room is short. */
     Optional<ByteBuf> takeDue() {
         boolean mayWait = gathering && isHalfEmpty();
-        boolean due = batch != null && (isIdle() && !mayWait || batch.readableBytes() >= batchBytes);
+        boolean due = batch != null && ((isIdle() && !mayWait) || batch.readableBytes() >= batchBytes);
         return due ? take() : Optional.empty();
     }
 

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
  * @param value the bytes of the value
  * @param bytes all that it takes in the stream
  */
+@SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
     /**
      * Encodes a value.

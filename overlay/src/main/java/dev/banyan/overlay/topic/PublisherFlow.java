@@ -55,6 +55,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         }
 
         @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
         boolean offer(OutgoingMessage message) {
             CompletableFuture<Receipt> receipt = new CompletableFuture<>();
             if (!publisher.offer(message, receipt)) {

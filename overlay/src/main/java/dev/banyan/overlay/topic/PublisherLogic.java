@@ -15,7 +15,10 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
     private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
+
+    @SuppressWarnings("UnnecessaryLambda") // a field, so that the hot path allocates no lambda
     private final Runnable wake = () -> work.invoke(NotUsed.getInstance());
+
     private @Nullable OutgoingMessage held;
     private boolean inputEnded;
     /** Nothing is published any more. */

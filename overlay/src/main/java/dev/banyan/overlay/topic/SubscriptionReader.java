@@ -116,9 +116,9 @@ final class SubscriptionReader<T> {
     /** Few grants while it reads fast. One that reads slowly must not look as if it stood still. */
     private boolean isGrantDue(long more) {
         return more >= bufferBytes / GRANTS_PER_BUFFER
-                || more >= wiring.settings().slowGrantBytes()
+                || (more >= wiring.settings().slowGrantBytes()
                         && wiring.runtime().nanoClock().getAsLong() - grantedNanos
-                                >= wiring.settings().slowGrantNanos();
+                                >= wiring.settings().slowGrantNanos());
     }
 
     /** Ends the subscription, and gives back what was not read. */

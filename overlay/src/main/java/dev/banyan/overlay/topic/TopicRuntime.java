@@ -27,7 +27,11 @@ record TopicRuntime(
 
     /** Runs something later. */
     interface Timer {
-        /** @return takes it back; does nothing if it has run */
+        /**
+         * Runs the task after the delay.
+         *
+         * @return takes it back; does nothing if it has run
+         */
         Runnable after(Duration delay, Runnable task);
     }
 
@@ -73,6 +77,7 @@ record TopicRuntime(
         return now.getEpochSecond() * MICROS_PER_SECOND + now.getNano() / NANOS_PER_MICRO;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled through the stage that triggers it
     private static Runnable after(Duration delay, Runnable task) {
         CompletableFuture<Boolean> due = new CompletableFuture<>();
         due.thenRunAsync(task, Callbacks.POOL);

@@ -24,6 +24,7 @@ class AlarmTest {
     }
 
     @AfterEach
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the shutdown
     void close() {
         channel.close();
     }

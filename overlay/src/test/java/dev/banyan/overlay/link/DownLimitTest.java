@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class DownLimitTest {
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the shutdown
     void aNewLimitDoesNotCountWhatWasReadBefore() {
         DefaultEventLoop loop = new DefaultEventLoop();
         DownLimit limit = new DownLimit(loop, 0);

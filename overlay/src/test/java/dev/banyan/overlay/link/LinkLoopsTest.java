@@ -50,6 +50,7 @@ class LinkLoopsTest {
     @Sharable
     private static final class Echo extends ChannelInboundHandlerAdapter {
         @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // the test checks the echoed bytes
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             context.writeAndFlush(bytes);
         }

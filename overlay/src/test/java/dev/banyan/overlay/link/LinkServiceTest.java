@@ -318,7 +318,7 @@ class LinkServiceTest {
                 most = Math.max(most, dialled.link().unsentBytes());
             }
             assertThat(dialled.end().reason()).isEqualTo(LinkReason.PEER_DOES_NOT_READ);
-            assertThat(most).isLessThanOrEqualTo((512 + 64 << 10) + Frame.HEADER_BYTES);
+            assertThat(most).isLessThanOrEqualTo(((512 + 64) << 10) + Frame.HEADER_BYTES);
             assertThat(a.service.counters().ended(LinkReason.PEER_DOES_NOT_READ))
                     .isEqualTo(1);
             await().until(() -> payload.refCnt() == 1);

@@ -151,6 +151,7 @@ class LinkTlsTest {
 
     @ParameterizedTest
     @CsvSource({"jdk", "openssl"})
+    @SuppressWarnings("FutureReturnValueIgnored") // the task only blocks the event loop
     void aNodeThatAbortsWaitsForNoPeerThatDoesNotRead(String library) throws Exception {
         try (Node b = new Node("b", "", authority.tls("b", library))) {
             // Whatever waits for the peer waits for longer than this test.

@@ -94,7 +94,7 @@ class PacedLinkTest {
             // processor asks for nothing meanwhile, and its links fall behind.
             double unfair = threads == 1 ? EXACTLY : 0.3;
             Predicate<Window> fair = window -> window.spread() <= chunkBytes + 3 * 65_536 + unfair * window.meanShare();
-            Window window = measureUntil(sink, sinks, found -> found.holds(bitsPerSecond) && fair.test(found));
+            Window window = measureUntil(sink, sinks, found -> found.holds((double) bitsPerSecond) && fair.test(found));
             assertThat(window.bitsPerSecond()).isCloseTo((double) bitsPerSecond, within(bitsPerSecond * EXACTLY));
             assertThat(window).matches(fair, "shares the rate fairly");
             assertUndisturbed(tree);
@@ -235,7 +235,8 @@ class PacedLinkTest {
     }
 
     private static void assertHolds(long limit, Node sink, List<Sink> sinks) {
-        assertThat(measureUntil(sink, sinks, window -> window.holds(limit)).bitsPerSecond())
+        assertThat(measureUntil(sink, sinks, window -> window.holds((double) limit))
+                        .bitsPerSecond())
                 .as("limit %d", limit)
                 .isCloseTo((double) limit, within(limit * EXACTLY));
     }

@@ -166,7 +166,7 @@ final class FakeStreams implements LiveStreams {
 
         long waitingBytes() {
             synchronized (FakeStreams.this) {
-                return handedOver.size() - written;
+                return (long) handedOver.size() - written;
             }
         }
 

@@ -270,13 +270,17 @@ final class ParentSearch {
         }
     }
 
-    /** @return the parent, if the request came with the dial, so that the link is open already */
+    /**
+     * Handles the acceptance of a request.
+     *
+     * @return the parent, if the request came with the dial, so that the link is open already
+     */
     Optional<Found> onAccepted(NodeId from, AttachMessage.AttachAccepted accepted) {
         // A late yes is as good as one in time, unless another parent is being dialled already.
         // Nor will it do from one that has become a descendant meanwhile or is about to.
         Goal wanted = goal;
         boolean comesOnLink = answerFollows && from.equals(target);
-        boolean dials = phase == Phase.DIALLING || dialsWithRequest && !comesOnLink;
+        boolean dials = phase == Phase.DIALLING || (dialsWithRequest && !comesOnLink);
         Requests.Request what = requests.answered(from, accepted.sequence());
         if (wanted == null || dials || surroundings.isExcluded(from) || what == null) {
             context.send(from, new AttachMessage.AttachCancelled(accepted.reservation()));

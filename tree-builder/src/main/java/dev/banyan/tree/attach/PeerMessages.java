@@ -26,7 +26,11 @@ final class PeerMessages implements AttachMessage.Visitor {
         this.from = context.id();
     }
 
-    /** @return whether what the parts wait for is as it was, as after most questions and answers */
+    /**
+     * Handles one message of a peer.
+     *
+     * @return whether what the parts wait for is as it was, as after most questions and answers
+     */
     boolean handle(NodeId sender, AttachMessage message) {
         from = sender;
         timersStand = false;

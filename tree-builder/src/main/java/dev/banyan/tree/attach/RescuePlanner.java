@@ -32,6 +32,8 @@ final class RescuePlanner {
     private RescuePlanner() {}
 
     /**
+     * Assigns a new parent to each child.
+     *
      * @param successor who the orphans hang under in the end: the grandparent, or the heir below a root
      * @param successorAddress where it accepts links; empty if unknown
      * @param successorRttNanos from this node to it

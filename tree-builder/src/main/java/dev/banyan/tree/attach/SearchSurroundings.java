@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a search for a parent may know of its surroundings: whom to ask, who will not do, what it would bring along. */
 final class SearchSurroundings implements ParentSearch.Surroundings {
@@ -70,7 +71,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
      * The oldest contacts not asked yet, since one of them will be root if nobody is, and a few by chance, so that a search
      * never depends on what this node happened to know.
      */
-    private void addContacts(LinkedHashSet<NodeId> sources) {
+    private void addContacts(Set<NodeId> sources) {
         List<NodeId> contacts = parts.rootDuty.contacts();
         int wanted = Math.min(contacts.size(), context.settings.probeWidth() / 2);
         contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(wanted).forEach(sources::add);
@@ -88,8 +89,8 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         Takeover.Taker taker =
                 new Takeover.Taker(Urgency.MOVE, Long.MAX_VALUE, subtreeSize(), freeSlots(), parts.place);
         return parts.prospects.isPromising(known.position, hint, boundNanos, subtreeSize())
-                || taker.freeSlots() > 0
-                        && parts.takeover.mightTake(taker, known, hint, parts.prospects.leastRttNanos(hint));
+                || (taker.freeSlots() > 0
+                        && parts.takeover.mightTake(taker, known, hint, parts.prospects.leastRttNanos(hint)));
     }
 
     @Override

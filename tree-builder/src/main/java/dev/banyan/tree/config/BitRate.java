@@ -24,7 +24,11 @@ public record BitRate(long bitsPerSecond) {
         }
     }
 
-    /** @throws IllegalArgumentException naming the text, if it is no rate or no whole number of bits per second */
+    /**
+     * Parses a rate such as {@code 400mbit}.
+     *
+     * @throws IllegalArgumentException naming the text, if it is no rate or no whole number of bits per second
+     */
     public static BitRate parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (matcher.matches()) {

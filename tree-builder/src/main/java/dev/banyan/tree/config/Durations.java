@@ -30,7 +30,7 @@ public final class Durations {
         if (duration.isNegative()) {
             return "-" + rounded(duration.negated());
         }
-        long seconds = duration.getSeconds();
+        long seconds = duration.toSeconds();
         if (seconds >= HOUR_SECONDS) {
             int minutes = duration.toMinutesPart();
             return duration.toHours() + " h" + (minutes == 0 ? "" : " " + minutes + " min");

@@ -52,11 +52,11 @@ public record TextFile(String text, Charset charset) {
     /** By its mark, or by the empty half of the first character. */
     private static Charset charset(byte[] bytes) {
         if (bytes.length >= 2 && bytes.length % 2 == 0) {
-            int first = (bytes[0] & 0xFF) << 8 | bytes[1] & 0xFF;
-            if (first == 0xFEFF || first > 0 && first < 0x80) {
+            int first = ((bytes[0] & 0xFF) << 8) | (bytes[1] & 0xFF);
+            if (first == 0xFEFF || (first > 0 && first < 0x80)) {
                 return StandardCharsets.UTF_16BE;
             }
-            if (first == 0xFFFE || first > 0 && (first & 0xFF) == 0) {
+            if (first == 0xFFFE || (first > 0 && (first & 0xFF) == 0)) {
                 return StandardCharsets.UTF_16LE;
             }
         }

@@ -31,7 +31,11 @@ final class Stripe {
     private final long[] delayNanos;
     private final double[] subtreeMillis;
 
-    /** All members apart from each other. @param rooms most children of each here; taken over */
+    /**
+     * All members apart from each other.
+     *
+     * @param rooms most children of each here; taken over
+     */
     Stripe(DelayFunction delays, ForestRoster roster, int[] rooms) {
         int bound = roster.indexBound();
         this.delays = delays;
@@ -230,7 +234,11 @@ final class Stripe {
         return member < parents.length ? subtreeSizes[member] : 0;
     }
 
-    /** Attaches all pieces to the source's. @param tops the members without a parent, besides the source */
+    /**
+     * Attaches all pieces to the source's.
+     *
+     * @param tops the members without a parent, besides the source
+     */
     void attachAll(List<Integer> tops) {
         new StripeGrowth(this, delayNanos.length).attach(tops);
     }

@@ -150,6 +150,7 @@ public final class TransitStub implements Topology {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // there is one object per stub domain
     public long oneWayNanos(int from, int to) {
         if (from == to) {
             return 0;
@@ -173,6 +174,7 @@ public final class TransitStub implements Topology {
     }
 
     /** Visits the links between routers on the path between two members, in order. */
+    @SuppressWarnings("ReferenceEquality") // there is one object per stub domain
     public void forEachLink(int from, int to, IntConsumer visitor) {
         Stub a = stub(from);
         Stub b = stub(to);

@@ -177,7 +177,11 @@ public sealed interface MeshMessage extends TreeMessage {
         }
     }
 
-    /** Answers a {@link LinkRequest}. @param limit the sender's {@code banyan.tree.narada.member-limit} */
+    /**
+     * Answers a {@link LinkRequest}.
+     *
+     * @param limit the sender's {@code banyan.tree.narada.member-limit}
+     */
     record LinkReply(Answer answer, int limit) implements MeshMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

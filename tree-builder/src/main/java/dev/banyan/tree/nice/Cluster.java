@@ -175,6 +175,7 @@ final class Cluster {
     }
 
     /** Position in {@link #members}, -1 if it is not one. */
+    @SuppressWarnings("ReferenceEquality") // identity is a fast path; equal objects take the slow one
     int indexOf(NodeId node) {
         // In a simulation a node has one id, and to see that it is the same takes no look at it.
         for (int i = 0; i < ids.length; i++) {

@@ -38,7 +38,11 @@ final class Leadership {
         }
     }
 
-    /** @return whether it was one of the usual, from the leader of this member, which no timer waits for */
+    /**
+     * Handles a leader's heartbeat.
+     *
+     * @return whether it was one of the usual, from the leader of this member, which no timer waits for
+     */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean names = beat.members().contains(state.self);

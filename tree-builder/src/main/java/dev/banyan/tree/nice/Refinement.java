@@ -56,7 +56,7 @@ final class Refinement {
             probes = 0;
         }
         beats++;
-        boolean known = probes >= WELL_KNOWN_PROBES * alternatives.length;
+        boolean known = probes >= (long) WELL_KNOWN_PROBES * alternatives.length;
         if (known && beats % state.settings.knownProbeEvery() != 0) {
             return;
         }

@@ -98,7 +98,11 @@ public sealed interface PlanMessage extends TreeMessage {
         }
     }
 
-    /** Answers a {@link Here}: the plan is full. @param limit the sender's {@code banyan.tree.planned.member-limit} */
+    /**
+     * Answers a {@link Here}: the plan is full.
+     *
+     * @param limit the sender's {@code banyan.tree.planned.member-limit}
+     */
     record Refused(int limit) implements PlanMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {
@@ -152,7 +156,11 @@ public sealed interface PlanMessage extends TreeMessage {
         }
     }
 
-    /** Answers a {@link Probe}. @param coordinate where the sender believes to be */
+    /**
+     * Answers a {@link Probe}.
+     *
+     * @param coordinate where the sender believes to be
+     */
     record ProbeReply(int nonce, Coordinate coordinate) implements PlanMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

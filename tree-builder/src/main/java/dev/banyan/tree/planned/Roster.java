@@ -87,12 +87,20 @@ final class Roster {
         return Optional.ofNullable(best);
     }
 
-    /** @return whether any of them was here */
+    /**
+     * Removes the given members.
+     *
+     * @return whether any of them was here
+     */
     boolean forget(Collection<NodeId> gone) {
         return entries.keySet().removeAll(gone);
     }
 
-    /** @return whether anybody was silent for too long */
+    /**
+     * Removes the members that have timed out.
+     *
+     * @return whether anybody was silent for too long
+     */
     boolean forgetSilent() {
         long timeout = state.settings.hereTimeout().toNanos();
         return entries.values()

@@ -22,7 +22,11 @@ public final class WireBytes {
 
     private WireBytes() {}
 
-    /** What a message has around its components. @param kind its name on the wire */
+    /**
+     * What a message has around its components.
+     *
+     * @param kind its name on the wire
+     */
     public static int message(String kind) {
         return RECORD + of(kind) + RECORD;
     }

@@ -91,7 +91,11 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
      */
     protected abstract void attached(C now, @Nullable C before);
 
-    /** @param last what was known of the member; if it is gone, the word of that */
+    /**
+     * Called when a member is removed from the roster.
+     *
+     * @param last what was known of the member; if it is gone, the word of that
+     */
     protected abstract void forgotten(C last, Loss loss);
 
     /** There is no room for a member. */
@@ -254,7 +258,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         }
         long number = known.certificate().number();
         boolean isOfThisLine = known.via().equals(via) || missing.containsKey(node);
-        if (certificate.number() < number || certificate.number() == number && !isOfThisLine) {
+        if (certificate.number() < number || (certificate.number() == number && !isOfThisLine)) {
             return;
         }
         if (!isRoot()) {
@@ -273,7 +277,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         NodeId node = certificate.node();
         NodeId parent = certificate.parent().orElseThrow();
         // Who is a child of this node is said by nobody else.
-        if (node.equals(self) || parent.equals(self) && !node.equals(via)) {
+        if (node.equals(self) || (parent.equals(self) && !node.equals(via))) {
             return false;
         }
         Entry<C> known = entries.get(node);

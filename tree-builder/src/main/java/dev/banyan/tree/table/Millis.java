@@ -32,7 +32,6 @@ enum Millis {
      * @throws IllegalArgumentException if there are two with different results
      */
     static Millis of(String source, List<Line> lines) {
-        boolean commas = false;
         int onlyPoint = 0;
         int onlyComma = 0;
         String ambiguous = "";

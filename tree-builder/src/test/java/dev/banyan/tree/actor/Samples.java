@@ -52,7 +52,7 @@ final class Samples {
                     .map(c -> sample(c.getGenericType()))
                     .toArray());
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError("no sample of " + type, e);
+            throw new LinkageError("no sample of " + type, e);
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class RosterTest {
         roster.apply(id(via), new Certificate(member(node), number, Optional.empty(), gone, false));
     }
 
-    private TreeMap<NodeId, NodeId> parents() {
+    private SortedMap<NodeId, NodeId> parents() {
         TreeMap<NodeId, NodeId> parents = new TreeMap<>();
         roster.forEach((m, parent) -> parents.put(m.id(), parent));
         return parents;

@@ -189,7 +189,7 @@ class CompactTreeTest {
         long[][] delays = new long[nodes][nodes];
         for (int i = 0; i < nodes; i++) {
             for (int j = 0; j < nodes; j++) {
-                delays[i][j] = Math.abs(x[i] - x[j]) + Math.abs(y[i] - y[j]);
+                delays[i][j] = (long) Math.abs(x[i] - x[j]) + Math.abs(y[i] - y[j]);
             }
         }
         return delays;
@@ -225,14 +225,12 @@ class CompactTreeTest {
     /** The least delays over all trees within the fan-out, found by trying every choice of parents. */
     private static final class AllTrees {
         private final long[][] delays;
-        private final int source;
         private final int fanOut;
         long leastMax = Long.MAX_VALUE;
         long leastSum = Long.MAX_VALUE;
 
         AllTrees(long[][] delays, int source, int fanOut) {
             this.delays = delays;
-            this.source = source;
             this.fanOut = fanOut;
             boolean[] inTree = new boolean[delays.length];
             inTree[source] = true;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,7 @@ class TransitStubTest {
     }
 
     /** The lines that links run over, which have the numbers 2i and 2i + 1 in either direction. */
-    private static TreeSet<Integer> lines(List<Integer> links) {
+    private static SortedSet<Integer> lines(List<Integer> links) {
         return links.stream().map(link -> link / 2).collect(Collectors.toCollection(TreeSet::new));
     }
 }

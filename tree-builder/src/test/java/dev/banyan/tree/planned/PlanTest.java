@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class PlanTest {
         }
     }
 
-    private TreeMap<NodeId, List<NodeId>> childrenByParent() {
+    private SortedMap<NodeId, List<NodeId>> childrenByParent() {
         TreeMap<NodeId, List<NodeId>> children = new TreeMap<>();
         for (Roster.Entry entry : roster.entries()) {
             plan.of(entry.id)
@@ -129,7 +130,7 @@ class PlanTest {
             here(String.format("n%03d", i), i, 3, i * 10);
         }
         plan.renew(roster);
-        TreeMap<NodeId, List<NodeId>> renewed = childrenByParent();
+        SortedMap<NodeId, List<NodeId>> renewed = childrenByParent();
         Plan fresh = new Plan(Samples.DEFAULTS);
         fresh.renew(roster);
         long asFresh = roster.entries().stream()

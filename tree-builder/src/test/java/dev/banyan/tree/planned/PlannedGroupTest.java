@@ -35,7 +35,7 @@ class PlannedGroupTest {
     @Test
     void plansDelaysNearThoseOfATreeThatKnowsThemAll() {
         PlannedWorld world = settled(1, 60, 4);
-        world.run(Duration.ofSeconds(120));
+        world.run(Duration.ofMinutes(2));
         CompactTree yardstick =
                 CompactTree.of((a, b) -> world.delayNanos(world.nodes.get(a), world.nodes.get(b)), 60, 0, 4);
         assertThat(world.meanDelayMillis()).isLessThan(1.5 * yardstick.meanDelayNanos() / 1e6);

@@ -64,6 +64,8 @@ public final class BanyanPeer implements Peer {
     }
 
     @Override
+    // The buffer is allocated here or by the benchmark, with an array of its own.
+    @SuppressWarnings("ByteBufferBackingArray")
     public void publish(ByteBuffer message) {
         Objects.requireNonNull(outgoing).publish(message.array());
     }

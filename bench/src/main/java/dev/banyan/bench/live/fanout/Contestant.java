@@ -64,7 +64,11 @@ public enum Contestant {
         return Optional.empty();
     }
 
-    /** @throws IllegalArgumentException if there is none of that name */
+    /**
+     * Returns the system with this label.
+     *
+     * @throws IllegalArgumentException if there is none of that name
+     */
     public static Contestant of(String label) {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label().equals(label))

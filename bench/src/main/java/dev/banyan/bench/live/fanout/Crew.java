@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The processes of one contestant: a publisher and its subscribers. They live through all rounds, so that compilers have done their work. */
 final class Crew implements AutoCloseable {
-    private static final Duration OPEN_TIME = Duration.ofSeconds(120);
+    private static final Duration OPEN_TIME = Duration.ofMinutes(2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**

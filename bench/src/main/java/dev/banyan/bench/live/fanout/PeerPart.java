@@ -49,7 +49,10 @@ public final class PeerPart implements Part {
 
     private Object open(JsonNode details) throws Exception {
         String name = details.path("peer").asText();
-        Peer opened = (Peer) Class.forName(name).getDeclaredConstructor().newInstance();
+        Peer opened = Class.forName(name)
+                .asSubclass(Peer.class)
+                .getDeclaredConstructor()
+                .newInstance();
         peer = opened;
         Peer.Seat seat = Wire.as(details.path("seat"), Peer.Seat.class);
         subscriber = seat.index() - 1;

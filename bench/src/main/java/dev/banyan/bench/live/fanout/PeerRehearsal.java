@@ -50,7 +50,10 @@ public final class PeerRehearsal {
     }
 
     private static Peer make(Contestant rival) throws ReflectiveOperationException {
-        return (Peer) Class.forName(rival.peerClass()).getDeclaredConstructor().newInstance();
+        return Class.forName(rival.peerClass())
+                .asSubclass(Peer.class)
+                .getDeclaredConstructor()
+                .newInstance();
     }
 
     private static Peer.Seat seat(int index, Path directory) {

@@ -131,7 +131,11 @@ final class Publisher {
         }
     }
 
-    /** @return the number after the last that was published */
+    /**
+     * Stops publishing.
+     *
+     * @return the number after the last that was published
+     */
     long stop() throws Exception {
         stopped = true;
         Thread running = thread;

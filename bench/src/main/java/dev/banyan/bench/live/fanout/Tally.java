@@ -60,6 +60,8 @@ final class Tally implements Peer.Receiver {
     }
 
     @Override
+    // Lets a reader take the lock, which this thread would otherwise monopolize.
+    @SuppressWarnings("ThreadPriorityCheck")
     public void received(ByteBuffer buffer, int offset) {
         while (asking.get() > 0) {
             Thread.yield();

@@ -103,7 +103,7 @@ public final class MemberPart implements Part {
                                 .toList()));
     }
 
-    @SuppressWarnings("NonAtomicOperationOnVolatileField") // one thread at a time
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     private void received(Delivery<byte[]> delivery) {
         if (delivery instanceof Delivery.Message<byte[]> message) {
             bytes += message.value().length;

@@ -41,7 +41,11 @@ public enum Contestant {
                 : Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers");
     }
 
-    /** @throws IllegalArgumentException naming those there are */
+    /**
+     * Returns the system with this label.
+     *
+     * @throws IllegalArgumentException naming those there are
+     */
     public static Contestant of(String label) {
         return Arrays.stream(values())
                 .filter(contestant -> contestant.label().equals(label))

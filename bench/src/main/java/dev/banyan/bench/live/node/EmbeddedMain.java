@@ -9,7 +9,11 @@ import java.util.List;
 public final class EmbeddedMain {
     private EmbeddedMain() {}
 
-    /** @param args the node's name and, but for the first node, the control address of the first one */
+    /**
+     * Runs an embedded node until the process is stopped.
+     *
+     * @param args the node's name and, but for the first node, the control address of the first one
+     */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();
         Overlay node = Overlay.start(

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** A process that becomes a member. It ends with this one. */
 abstract class MemberProcess implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
-    private static final Duration JOIN_TIME = Duration.ofSeconds(120);
+    private static final Duration JOIN_TIME = Duration.ofMinutes(2);
     private static final Duration END_TIME = Duration.ofSeconds(10);
 
     private final String name;

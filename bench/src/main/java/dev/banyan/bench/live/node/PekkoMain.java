@@ -17,7 +17,11 @@ import org.apache.pekko.cluster.typed.Subscribe;
 public final class PekkoMain {
     private PekkoMain() {}
 
-    /** @param args a name and, but for the first node, the address of the first one */
+    /**
+     * Runs a Pekko Cluster node until the process is stopped.
+     *
+     * @param args a name and, but for the first node, the address of the first one
+     */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();
         CountDownLatch up = new CountDownLatch(1);
@@ -31,13 +35,12 @@ public final class PekkoMain {
                     });
                 }),
                 "idle",
-                ConfigFactory.parseString(String.join(
-                                "\n",
-                                "pekko.actor.provider = cluster",
-                                "pekko.loglevel = WARNING",
-                                "pekko.remote.artery.canonical.hostname = \"127.0.0.1\"",
-                                "pekko.remote.artery.canonical.port = 0"))
-                        .withFallback(ConfigFactory.load()));
+                ConfigFactory.parseString("""
+                                pekko.actor.provider = cluster
+                                pekko.loglevel = WARNING
+                                pekko.remote.artery.canonical.hostname = "127.0.0.1"
+                                pekko.remote.artery.canonical.port = 0
+                                """).withFallback(ConfigFactory.load()));
         Cluster cluster = Cluster.get(system);
         String own = cluster.selfMember().address().toString();
         cluster.manager().tell(new JoinSeedNodes(List.of(AddressFromURIString.parse(args.length > 1 ? args[1] : own))));

@@ -37,6 +37,7 @@ final class MemoryWatch implements AutoCloseable {
      */
     record Peak(long heapBytes, long keptBytes, long directBytes) {}
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with its executor
     MemoryWatch() {
         looks.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }

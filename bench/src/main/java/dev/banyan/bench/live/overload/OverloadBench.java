@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
  * Floods one node whose children read fast, then slowly, then not at all (their processes are frozen), then fast again, and looks at its memory.
  */
 public final class OverloadBench {
-    private static final Duration PATIENCE = Duration.ofSeconds(300);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int CROWDS = 2;
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MEGABYTE = 1L << 20;
@@ -92,6 +92,7 @@ public final class OverloadBench {
         THAWED
     }
 
+    @SuppressWarnings("EnumOrdinal") // the steps run in declaration order
     private boolean flood(PartProcess publisher, List<PartProcess> crowds) {
         try {
             for (Step step : Step.values()) {

@@ -54,7 +54,7 @@ public final class OverloadPublisherPart implements Part {
         Loopback.daemon("flood", () -> publish(publisher, size));
     }
 
-    @SuppressWarnings("NonAtomicOperationOnVolatileField") // one thread writes
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     private void publish(Publisher<byte[]> publisher, int size) {
         byte[] message = new byte[size];
         ByteBuffer layout = ByteBuffer.wrap(message);

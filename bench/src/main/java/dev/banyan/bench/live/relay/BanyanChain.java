@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * none. The relay does not subscribe.
  */
 final class BanyanChain {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration SHAPE_TIME = Duration.ofSeconds(60);
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
     private static final List<String> RELAY_OPTIONS = List.of("-Xmx192m");

@@ -8,7 +8,7 @@ import java.util.function.IntConsumer;
 
 /** A source, a relay and its leaves, each in a process of its own, made of one contestant. */
 final class Chain {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final PartProcess source;
     private final PartProcess relay;

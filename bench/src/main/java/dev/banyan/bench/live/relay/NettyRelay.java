@@ -95,6 +95,7 @@ public final class NettyRelay implements Part {
         }
 
         @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             for (Channel child : children) {
@@ -118,6 +119,7 @@ public final class NettyRelay implements Part {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the shutdown
     public void close() {
         loop.shutdownGracefully();
     }

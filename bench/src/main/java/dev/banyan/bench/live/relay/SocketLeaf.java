@@ -39,7 +39,7 @@ public final class SocketLeaf implements Part {
         return Wire.object().put("port", Loopback.port(listening));
     }
 
-    @SuppressWarnings("NonAtomicOperationOnVolatileField") // one thread writes
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     private void read(ServerSocketChannel listening) throws IOException {
         try (SocketChannel parent = listening.accept()) {
             ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);

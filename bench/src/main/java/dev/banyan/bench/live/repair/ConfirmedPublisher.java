@@ -52,6 +52,7 @@ final class ConfirmedPublisher {
         sender = Loopback.daemon("publisher", () -> publish(size, perSecond, receiptEvery));
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
     private void publish(int size, long perSecond, int receiptEvery) {
         byte[] message = new byte[size];
         ByteBuffer layout = ByteBuffer.wrap(message);
@@ -76,6 +77,7 @@ final class ConfirmedPublisher {
      *
      * @return whether it is published; not if sending was stopped meanwhile
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private boolean publishConfirmed(byte[] message, long sent) {
         CompletableFuture<Receipt> accepted = publisher.publish(message).toCompletableFuture();
         while (accepted.isCompletedExceptionally()) {
@@ -110,7 +112,11 @@ final class ConfirmedPublisher {
         return number;
     }
 
-    /** @return the number after the last that was published */
+    /**
+     * Stops publishing.
+     *
+     * @return the number after the last that was published
+     */
     long halt() throws InterruptedException {
         stopped = true;
         if (sender != null) {

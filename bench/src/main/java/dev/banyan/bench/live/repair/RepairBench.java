@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * was lost is replaced by a new one.
  */
 public final class RepairBench {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The compilers of eight nodes on two processors rest after 140 s. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(150);
     /** For the one new process. */

@@ -91,7 +91,9 @@ public final class Comparison {
     }
 
     private static boolean isSame(JsonNode was, JsonNode is) {
-        return was.isNumber() && is.isNumber() ? was.decimalValue().compareTo(is.decimalValue()) == 0 : was.equals(is);
+        return (was.isNumber() && is.isNumber())
+                ? was.decimalValue().compareTo(is.decimalValue()) == 0
+                : was.equals(is);
     }
 
     private static String text(JsonNode value) {

@@ -42,7 +42,7 @@ final class Endings {
      */
     void told(PeerLink from, LiveFrame.Ended ended) {
         Stream stream = state.streams.get(ended.stream());
-        if (stream == null || stream.isEnded() && !isNews(stream, ended)) {
+        if (stream == null || (stream.isEnded() && !isNews(stream, ended))) {
             return;
         }
         if (stream.forgetting && from.isChild()) {
@@ -86,7 +86,7 @@ final class Endings {
         for (Channel channel : stream.channels) {
             // A child for which the stream is over may have taken what it was told of it meanwhile for the return of
             // the publisher.
-            boolean isNews = channel.link != from || channel.link.isChild() && cause == EndCause.LOST;
+            boolean isNews = channel.link != from || (channel.link.isChild() && cause == EndCause.LOST);
             if (isNews && channel.ownAlias != 0) {
                 state.send(channel.link, new LiveFrame.Ended(stream.id, last, cause));
             }
@@ -211,7 +211,7 @@ final class Endings {
         return stream.forgetting
                 && stream.ahead == null
                 && stream.subscribers.isEmpty()
-                && (stream.isComplete() && !stream.appending || !stream.held)
+                && ((stream.isComplete() && !stream.appending) || !stream.held)
                 && nobodyIsTaking(stream);
     }
 

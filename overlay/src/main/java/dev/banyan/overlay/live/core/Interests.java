@@ -2,6 +2,7 @@ package dev.banyan.overlay.live.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Which topics are wanted through which link, so that streams go only where somebody takes them. */
@@ -111,7 +112,7 @@ final class Interests {
         news.forEach(this::send);
     }
 
-    private void wishFor(Topic topic, PeerLink child, TreeMap<Integer, List<TopicWish>> news) {
+    private void wishFor(Topic topic, PeerLink child, SortedMap<Integer, List<TopicWish>> news) {
         boolean wanted = topic.isWantedBesides(child.number);
         boolean changed = wanted ? child.wishesTold.add(topic.name) : child.wishesTold.remove(topic.name);
         if (changed) {

@@ -203,7 +203,9 @@ final class LiveFrames {
                 return;
             }
             Channel channel = link.byPeerAlias(frame.alias());
-            if (frame.from() < 0 || frame.until() < frame.from() || channel == null && !link.hasGiven(frame.alias())) {
+            if (frame.from() < 0
+                    || frame.until() < frame.from()
+                    || (channel == null && !link.hasGiven(frame.alias()))) {
                 parts.neighbours()
                         .fail(
                                 link,

@@ -5,15 +5,15 @@ import dev.banyan.tree.roster.SubtreeRoster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Whom the extents of this node's reports cover. At the root the floors wait for the missing, but for those they did not wait for before. */
 final class LiveRoster extends SubtreeRoster<LiveCertificate> {
     private final LiveState state;
     /** At the root: streams whose floors did not wait for somebody when its line was lost. */
-    private final TreeMap<NodeId, TreeSet<StreamId>> givenUp = new TreeMap<>();
+    private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
 
     private final List<Departed> departed = new ArrayList<>();
 
@@ -34,7 +34,7 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
 
     /** At the root: the floor does not wait for that member, which has no line now, as it did not before that was lost. */
     boolean isGivenUp(NodeId member, StreamId stream) {
-        TreeSet<StreamId> streams = givenUp.get(member);
+        SortedSet<StreamId> streams = givenUp.get(member);
         return streams != null && streams.contains(stream);
     }
 
@@ -51,7 +51,7 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
      *
      * @param tooSlowFor streams whose floors waited for nobody below it
      */
-    void childGone(NodeId child, boolean gone, TreeSet<StreamId> tooSlowFor) {
+    void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
         Optional<LiveCertificate> known = certificate(child).filter(c -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;

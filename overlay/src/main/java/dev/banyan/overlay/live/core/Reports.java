@@ -222,7 +222,7 @@ final class Reports {
             PeerLink child = state.links.get(link);
             Channel channel = child == null ? null : child.channels.get(stream.id);
             boolean isOver = channel != null && channel.ignored && stream.isEnded();
-            if (child != null && !isOver && (channel == null || !channel.reported && !channel.excluded)) {
+            if (child != null && !isOver && (channel == null || (!channel.reported && !channel.excluded))) {
                 return true;
             }
         }

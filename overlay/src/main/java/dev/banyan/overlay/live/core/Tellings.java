@@ -18,7 +18,7 @@ final class Tellings {
     void introduce(Stream stream, PeerLink link) {
         Channel channel = link.channel(stream);
         boolean isRefused = channel.ignored && channel.insisted;
-        if (channel.ownAlias != 0 || isRefused && state.nowNanos < channel.tellAgainNanos()) {
+        if (channel.ownAlias != 0 || (isRefused && state.nowNanos < channel.tellAgainNanos())) {
             return;
         }
         channel.ignored = false;
@@ -77,7 +77,7 @@ final class Tellings {
             if (state.nowNanos >= channel.tellAgainNanos()) {
                 introduce(stream, channel.link);
             }
-            if (channel.ownAlias == 0 || channel.toldHave == have || channel.out.open && have >= channel.toldHave) {
+            if (channel.ownAlias == 0 || channel.toldHave == have || (channel.out.open && have >= channel.toldHave)) {
                 continue;
             }
             boolean abreast = channel != stream.upstream

@@ -278,7 +278,7 @@ public final class MembershipCore {
      * about to go itself.
      */
     public ClusterSize size() {
-        if (leaving || rebuilding || movesBecause != null || !member && !search.hasFounded()) {
+        if (leaving || rebuilding || movesBecause != null || (!member && !search.hasFounded())) {
             return new ClusterSize(0, self.address());
         }
         int members = 1;

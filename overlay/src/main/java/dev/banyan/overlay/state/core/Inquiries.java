@@ -45,7 +45,7 @@ final class Inquiries {
         }
 
         boolean isOver(long nowNanos) {
-            return nowNanos >= endNanos || waveOver && missing.isEmpty();
+            return nowNanos >= endNanos || (waveOver && missing.isEmpty());
         }
     }
 
@@ -76,7 +76,7 @@ final class Inquiries {
         }
         if (waveOver) {
             inquiry.waveOver = true;
-            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + (PAUSE_NANOS << inquiry.waves - 1));
+            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + (PAUSE_NANOS << (inquiry.waves - 1)));
         }
         tell(inquiry, news, nowNanos);
     }

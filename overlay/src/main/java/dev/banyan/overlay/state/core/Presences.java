@@ -89,6 +89,7 @@ final class Presences {
 
     /** The next owner whose grace time is over; null if there is none. */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // an equal but newer object must not match
     Presence takeOver(long nowNanos) {
         while (!forgotten.isEmpty() && nowNanos - forgotten.values().iterator().next() > FORGOTTEN_NANOS) {
             dropOldest();

@@ -77,7 +77,11 @@ final class Questions {
         this.inquiries = new Inquiries(actions);
     }
 
-    /** This node asks. @param members who is expected to answer */
+    /**
+     * This node asks.
+     *
+     * @param members who is expected to answer
+     */
     void ask(long nowNanos, StateMessage.Asked question, Collection<String> members, Collection<Neighbour> neighbours) {
         inquiries.begin(nowNanos, question, members);
         hear(nowNanos, question, null, neighbours);
@@ -181,11 +185,11 @@ final class Questions {
     }
 
     private void look(Open here, long nowNanos) {
-        boolean last = !here.waitsForHost && here.waiting.isEmpty() || nowNanos >= here.endNanos;
+        boolean last = (!here.waitsForHost && here.waiting.isEmpty()) || nowNanos >= here.endNanos;
         if (last) {
             open.remove(here.wave);
         }
-        if (last || !here.gathered.isEmpty() && nowNanos >= here.nextNanos) {
+        if (last || (!here.gathered.isEmpty() && nowNanos >= here.nextNanos)) {
             here.nextNanos = nowNanos + GATHER_NANOS;
             List<StateMessage.Answer> gathered = List.copyOf(here.gathered);
             here.gathered.clear();

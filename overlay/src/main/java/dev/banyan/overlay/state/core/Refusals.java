@@ -18,7 +18,11 @@ final class Refusals {
         leastBytes = Math.min(leastBytes, entry.bytes());
     }
 
-    /** @return whether to compare now; asked once for that */
+    /**
+     * Checks whether memory has become free for rejected entries.
+     *
+     * @return whether to compare now; asked once for that
+     */
     boolean takeRoomAgain(long nowNanos, long freeBytes) {
         if (nextWakeNanos(freeBytes) > nowNanos) {
             return false;

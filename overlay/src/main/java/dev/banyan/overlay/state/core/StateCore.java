@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +89,7 @@ public final class StateCore {
     }
 
     private boolean hasRoomFor(Entry entry, @Nullable Entry before) {
-        long more = entry.bytes() - (before == null ? 0 : before.bytes());
+        long more = (long) entry.bytes() - (before == null ? 0 : before.bytes());
         return more <= 0 || more <= freeBytes();
     }
 
@@ -154,7 +155,11 @@ public final class StateCore {
         questions.linkClosed(now, link);
     }
 
-    /** This node is the root of the tree from now on, or no longer. @param members all whom the root knows, itself included */
+    /**
+     * This node is the root of the tree from now on, or no longer.
+     *
+     * @param members all whom the root knows, itself included
+     */
     public void rootChanged(long now, boolean isRoot, List<NodeId> members) {
         nowNanos = now;
         if (!isRoot) {
@@ -210,6 +215,7 @@ public final class StateCore {
     }
 
     /** The moment of {@link #nextWakeNanos} has come, or an earlier one. */
+    @SuppressWarnings("ReferenceEquality") // an equal but newer object must not match
     public void tick(long now) {
         nowNanos = now;
         for (Presence over = presences.takeOver(now); over != null; over = presences.takeOver(now)) {
@@ -413,7 +419,7 @@ public final class StateCore {
                 .sum();
     }
 
-    private TreeMap<Key, StateMessage.Version> versions(int bucket) {
+    private SortedMap<Key, StateMessage.Version> versions(int bucket) {
         TreeMap<Key, StateMessage.Version> held = new TreeMap<>();
         entries.forEach(
                 bucket,
@@ -462,7 +468,7 @@ public final class StateCore {
 
         /** Of a bucket that has too much for one message, each tells the other all. */
         private void tellVersions(Neighbour parent, int bucket) {
-            TreeMap<Key, StateMessage.Version> held = StateCore.this.versions(bucket);
+            SortedMap<Key, StateMessage.Version> held = StateCore.this.versions(bucket);
             List<StateMessage.Version> told = List.copyOf(held.values());
             if (bytesOf(held.keySet()) > messageBytes) {
                 parent.due.addAll(held.keySet());
@@ -474,7 +480,7 @@ public final class StateCore {
         @Override
         public void versions(StateMessage.Versions message) {
             Neighbour sender = sender();
-            TreeMap<Key, StateMessage.Version> ours = StateCore.this.versions(message.bucket());
+            SortedMap<Key, StateMessage.Version> ours = StateCore.this.versions(message.bucket());
             List<Key> wanted = new ArrayList<>();
             for (StateMessage.Version theirs : message.held()) {
                 StateMessage.Version own = ours.remove(theirs.key());

@@ -7,6 +7,7 @@ import java.util.Arrays;
  *
  * @param bytes not to be changed
  */
+@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString use the content
 public record Value(byte[] bytes) {
     @Override
     public boolean equals(Object other) {

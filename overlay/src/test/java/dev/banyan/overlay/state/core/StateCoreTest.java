@@ -3,6 +3,7 @@ package dev.banyan.overlay.state.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.NodeId;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class StateCoreTest {
         }
 
         void put(String value) {
-            assertThat(core.put(now, "t", 0, Optional.of(new Value(value.getBytes()))))
+            assertThat(core.put(now, "t", 0, Optional.of(new Value(value.getBytes(StandardCharsets.UTF_8)))))
                     .isEmpty();
             deliver();
         }
@@ -57,7 +58,9 @@ class StateCoreTest {
         public void valueChanged(Entry entry, boolean alive) {
             entry.value()
                     .ifPresentOrElse(
-                            value -> known.put(entry.owner(), new String(value.bytes()) + (alive ? "" : " (gone)")),
+                            value -> known.put(
+                                    entry.owner(),
+                                    new String(value.bytes(), StandardCharsets.UTF_8) + (alive ? "" : " (gone)")),
                             () -> known.remove(entry.owner()));
             numbers.put(entry.owner() + "/" + entry.table(), entry.number());
         }
