@@ -191,13 +191,13 @@ final class SubmittedTransfers {
         String error = null;
         List<SendReport.Missing> missing = List.of();
         List<SendReport.HookFailure> failures = List.of();
-        SendReport.Rehearsal rehearsal = null;
+        SendReport.DryRun dryRun = null;
         boolean done = completion.isDone();
         if (done) {
             try {
                 missing = missing(completion.join());
                 failures = failures(completion.join());
-                rehearsal = entry.options().rehearsal() ? rehearsal(completion.join(), entry.options()) : null;
+                dryRun = entry.options().rehearsal() ? dryRun(completion.join(), entry.options()) : null;
             } catch (CompletionException e) {
                 error = String.valueOf(
                         e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
@@ -229,23 +229,24 @@ final class SubmittedTransfers {
                                 p.hooks().worked(),
                                 p.hooks().failed(),
                                 failures),
-                rehearsal,
+                dryRun,
                 transfer.rollbackVersion().orElse(null));
     }
 
-    private SendReport.Rehearsal rehearsal(TransferResult result, SendOptions options) {
-        List<SendReport.Lack> lacking = new ArrayList<>();
+    private SendReport.DryRun dryRun(TransferResult result, SendOptions options) {
+        List<SendReport.Shortfall> lacking = new ArrayList<>();
         List<String> older = new ArrayList<>();
         for (MemberResult member : result.members()) {
             if (member.lackingBytes().isPresent()) {
-                lacking.add(new SendReport.Lack(
+                lacking.add(new SendReport.Shortfall(
                         member.member(), member.lackingBytes().getAsLong()));
             } else if (member.outcome() == MemberResult.Outcome.VERIFIED) {
                 older.add(member.member());
             }
         }
-        long largest = lacking.stream().mapToLong(SendReport.Lack::bytes).max().orElse(0);
-        return new SendReport.Rehearsal(seconds(largest, options.limitBitsPerSecond()), lacking, older);
+        long largest =
+                lacking.stream().mapToLong(SendReport.Shortfall::bytes).max().orElse(0);
+        return new SendReport.DryRun(seconds(largest, options.limitBitsPerSecond()), lacking, older);
     }
 
     /** Estimates the duration. Recipients receive concurrently, so their number does not matter. */

@@ -40,7 +40,7 @@ public record SendReport(
         List<Missing> missing,
         List<String> notes,
         @Nullable Hooks hooks,
-        @Nullable Rehearsal rehearsal,
+        @Nullable DryRun rehearsal,
         @Nullable String rollbackVersion) {
     public SendReport {
         unfinished = List.copyOf(unfinished);
@@ -56,15 +56,15 @@ public record SendReport(
      * @param lacking the bytes that each recipient would need, sorted by name
      * @param older recipients that cannot report this, because they or a relay run an older version
      */
-    public record Rehearsal(@Nullable Double seconds, List<Lack> lacking, List<String> older) {
-        public Rehearsal {
+    public record DryRun(@Nullable Double seconds, List<Shortfall> lacking, List<String> older) {
+        public DryRun {
             lacking = List.copyOf(lacking);
             older = List.copyOf(older);
         }
     }
 
     /** The bytes that a recipient would need. */
-    public record Lack(String member, long bytes) {}
+    public record Shortfall(String member, long bytes) {}
 
     /** Returns the number of recipients that have the file and run a hook. */
     public int withHook() {
@@ -72,7 +72,7 @@ public record SendReport(
     }
 
     /** Returns the number of recipients that have the file and whose hook, if any, succeeded. */
-    public int through() {
+    public int succeeded() {
         return hooks == null ? verified : verified - hooks.running() - hooks.failed();
     }
 

@@ -42,7 +42,7 @@ final class DryRunMonitor {
         require(report);
     }
 
-    private void print(SendReport report, SendReport.Rehearsal rehearsal) {
+    private void print(SendReport report, SendReport.DryRun rehearsal) {
         String time = rehearsal.seconds() == null
                 ? "no time estimate until a transfer has been measured"
                 : "about " + Format.estimate(rehearsal.seconds());

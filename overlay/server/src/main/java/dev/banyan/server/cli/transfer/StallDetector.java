@@ -20,7 +20,7 @@ final class StallDetector {
     private record Snapshot(int members, int verified, int failed, long verifiedBytes, int through) {
         static Snapshot of(SendReport report) {
             return new Snapshot(
-                    report.members(), report.verified(), report.failed(), report.verifiedBytes(), report.through());
+                    report.members(), report.verified(), report.failed(), report.verifiedBytes(), report.succeeded());
         }
     }
 

@@ -149,7 +149,7 @@ public final class TransferMonitor {
         String line = report.fileName() + ": " + report.verified() + " of " + report.members() + " verified"
                 + hooks(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
         boolean enough =
-                (complete(report) && report.through() == report.members()) || report.through() >= wait.members();
+                (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
             console.note("banyan: no data was sent: the recipients already had this content");
@@ -167,7 +167,7 @@ public final class TransferMonitor {
     }
 
     private void requireSome(SendReport report) {
-        if (report.through() < wait.members()) {
+        if (report.succeeded() < wait.members()) {
             requireAll(report);
             throw new CommandFailedException(report.fileName() + " reached all recipients (" + report.verified()
                     + "), but " + wait.members() + " were required");
@@ -175,7 +175,7 @@ public final class TransferMonitor {
     }
 
     private static void requireHooks(SendReport report) {
-        if (report.through() == report.members() || report.hooks() == null) {
+        if (report.succeeded() == report.members() || report.hooks() == null) {
             return;
         }
         String where = report.hooks().failures().stream()

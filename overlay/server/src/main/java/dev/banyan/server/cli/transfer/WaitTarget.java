@@ -25,7 +25,7 @@ public record WaitTarget(int members) {
 
     /** Whether so many have it, and have done what their hook has to do, that nothing more is waited for. */
     boolean isReached(SendReport report) {
-        return report.done() || report.through() >= members;
+        return report.done() || report.succeeded() >= members;
     }
 
     /** Reads {@code all}, {@code none} or a number of members. */

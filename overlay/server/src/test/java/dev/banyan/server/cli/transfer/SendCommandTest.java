@@ -198,8 +198,10 @@ class SendCommandTest extends AdminCommandTest {
 
     @Test
     void aRehearsalTellsWhoLacksHowMuch() {
-        SendReport.Rehearsal rehearsal = new SendReport.Rehearsal(
-                2.1, List.of(new SendReport.Lack("web-1", 0), new SendReport.Lack("web-2", 300_000)), List.of("old-1"));
+        SendReport.DryRun rehearsal = new SendReport.DryRun(
+                2.1,
+                List.of(new SendReport.Shortfall("web-1", 0), new SendReport.Shortfall("web-2", 300_000)),
+                List.of("old-1"));
         admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, json(rehearsed(rehearsal, List.of())));
         assertThat(run("send", "/a", "--dry-run")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(admin.requests()).contains(SEND + " {\"file\":\"/a\",\"dryRun\":true}");
@@ -214,14 +216,14 @@ class SendCommandTest extends AdminCommandTest {
 
     @Test
     void aMemberThatWouldNotGetItFailsTheRehearsal() {
-        SendReport.Rehearsal rehearsal = new SendReport.Rehearsal(null, List.of(), List.of());
+        SendReport.DryRun rehearsal = new SendReport.DryRun(null, List.of(), List.of());
         Missing missing = new Missing("web-3", "FAILED", "no room");
         admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, json(rehearsed(rehearsal, List.of(missing))));
         assertThat(run("send", "/a", "--dry-run")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err()).contains("would not reach 1 of 4 members");
     }
 
-    private static SendReport rehearsed(SendReport.Rehearsal rehearsal, List<Missing> missing) {
+    private static SendReport rehearsed(SendReport.DryRun rehearsal, List<Missing> missing) {
         return new SendReport(
                 ID,
                 "README.md",
