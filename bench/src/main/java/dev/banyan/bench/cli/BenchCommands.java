@@ -1,6 +1,6 @@
 package dev.banyan.bench.cli;
 
-import dev.banyan.bench.live.fanout.PeerRehearsal;
+import dev.banyan.bench.live.fanout.PeerWarmUp;
 import dev.banyan.server.CommandProvider;
 import dev.banyan.server.cli.help.CommandGroup;
 import java.nio.file.Path;
@@ -18,6 +18,6 @@ public final class BenchCommands implements CommandProvider {
 
     @Override
     public void warmUp(Path directory) {
-        PeerRehearsal.run(directory);
+        PeerWarmUp.run(directory);
     }
 }

@@ -4,8 +4,8 @@ import dev.banyan.bench.live.Summary;
 import dev.banyan.bench.live.Watcher;
 import dev.banyan.bench.live.node.Contestant;
 import dev.banyan.bench.live.node.NodeBench;
-import dev.banyan.bench.live.node.NodeFigures;
-import dev.banyan.bench.live.node.NodeOptions;
+import dev.banyan.bench.live.node.NodeBenchOptions;
+import dev.banyan.bench.live.node.NodeCosts;
 import dev.banyan.bench.live.node.NodeReport;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Columns;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                     + " (embedded), a JGroups member (jgroups) and a plain Pekko Cluster node (pekko)."
         },
         footer = {"banyan bench node", "banyan bench node --contestants banyan --threads"})
-final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
+final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeReport> {
     /** Of one node; each starts alone. */
     private static final double START_SECONDS = 5;
     /** What the JVM tells of one node, by three commands. */
@@ -86,12 +86,13 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
     }
 
     @Override
-    NodeOptions options() {
-        return new NodeOptions(contestants.stream().map(Contestant::of).toList(), nodes, settling, window, commands);
+    NodeBenchOptions options() {
+        return new NodeBenchOptions(
+                contestants.stream().map(Contestant::of).toList(), nodes, settling, window, commands);
     }
 
     @Override
-    Duration expected(NodeOptions options) {
+    Duration expected(NodeBenchOptions options) {
         double turn = options.nodes() * (START_SECONDS + MEMORY_SECONDS)
                 + options.settling().plus(options.window()).toMillis() / MILLIS;
         double asking = options.contestants().contains(Contestant.BANYAN) ? options.commands() * COMMAND_SECONDS : 0;
@@ -99,7 +100,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
     }
 
     @Override
-    NodeReport measure(NodeOptions options, Watcher watcher) {
+    NodeReport measure(NodeBenchOptions options, Watcher watcher) {
         return new NodeBench(options, watcher).run();
     }
 
@@ -152,7 +153,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeOptions, NodeReport> {
         return Columns.lines(Columns.figures(3), rows);
     }
 
-    private static List<String> threadLines(String name, NodeFigures figures) {
+    private static List<String> threadLines(String name, NodeCosts figures) {
         if (figures.busiestThreads().isEmpty()) {
             return List.of();
         }

@@ -1,7 +1,7 @@
 package dev.banyan.bench.cli;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.bench.plan.ForestFigures;
+import dev.banyan.bench.plan.ForestMetrics;
 import dev.banyan.bench.plan.ForestScenario;
 import dev.banyan.bench.simulate.SourceChoice;
 import dev.banyan.server.cli.Console;
@@ -121,7 +121,7 @@ final class PlanCommand implements Runnable {
     @Override
     public void run() {
         long begun = System.nanoTime();
-        ForestFigures figures;
+        ForestMetrics figures;
         try {
             figures = scenario().run();
         } catch (IllegalArgumentException e) {
@@ -160,7 +160,7 @@ final class PlanCommand implements Runnable {
         return new ParameterException(spec.commandLine(), namesAnOption ? "--" + reason : reason, e);
     }
 
-    private static List<String> lines(ForestFigures f) {
+    private static List<String> lines(ForestMetrics f) {
         List<String> lines = new ArrayList<>(List.of(
                 "members  " + f.members() + ", all reached in each of " + f.stripes() + " stripes",
                 "source   " + f.source(),
@@ -169,11 +169,11 @@ final class PlanCommand implements Runnable {
                 "compact  " + toCompactTree(f.meanDelayToCompactTree(), f.maxDelayToCompactTree(), f.limit()),
                 "backups  " + f.backups() + " of the edges below the first level have a backup parent"));
         for (int s = 0; s < f.perStripe().size(); s++) {
-            ForestFigures.StripeFigures stripe = f.perStripe().get(s);
+            ForestMetrics.StripeFigures stripe = f.perStripe().get(s);
             lines.add("stripe " + s + " " + stripe.interior() + " members with children, depth " + stripe.depth()
                     + ", delay " + stripe.meanDelayMillis() + " ms (mean), " + stripe.maxDelayMillis() + " ms (max)");
         }
-        ForestFigures.LeaveFigures after = f.afterLeaves();
+        ForestMetrics.LeaveFigures after = f.afterLeaves();
         if (after != null) {
             lines.add("leave    " + after.left() + " left; of the survivors' " + after.edges() + " edges "
                     + after.lostEdges() + " were lost and " + after.changedEdges() + " changed (" + after.changedShare()

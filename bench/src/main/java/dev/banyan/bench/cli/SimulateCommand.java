@@ -1,13 +1,13 @@
 package dev.banyan.bench.cli;
 
 import dev.banyan.bench.simulate.Scenario;
-import dev.banyan.bench.simulate.SimulationFigures;
+import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.bench.simulate.SimulationPlan;
 import dev.banyan.bench.simulate.SimulationRun;
 import dev.banyan.bench.simulate.SimulationWorld;
 import dev.banyan.bench.simulate.TreeScenario;
 import dev.banyan.bench.simulate.report.Comparison;
-import dev.banyan.bench.simulate.report.FlatFigures;
+import dev.banyan.bench.simulate.report.FlatMetrics;
 import dev.banyan.bench.simulate.report.HtmlReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -227,7 +227,7 @@ final class SimulateCommand implements Runnable {
         for (SimulationPlan plan : plans()) {
             runs.add(simulate(plan));
         }
-        List<SimulationFigures> figures =
+        List<SimulationMetrics> figures =
                 runs.stream().map(SimulationRun::figures).toList();
         print(figures);
         comparison.ifPresent(c -> c.lines(figures).forEach(json || csv ? console::note : console::print));
@@ -254,9 +254,9 @@ final class SimulateCommand implements Runnable {
         }
     }
 
-    private void print(List<SimulationFigures> figures) {
+    private void print(List<SimulationMetrics> figures) {
         if (csv) {
-            FlatFigures.csv(figures).forEach(console::print);
+            FlatMetrics.csv(figures).forEach(console::print);
         } else if (json) {
             console.printJson(sweep == null ? figures.get(0) : Map.of("runs", figures));
             figures.stream()

@@ -1,9 +1,9 @@
 package dev.banyan.bench.cli;
 
-import dev.banyan.bench.simulate.FaultFigures;
-import dev.banyan.bench.simulate.MeshFigures;
-import dev.banyan.bench.simulate.PathFigures;
-import dev.banyan.bench.simulate.SimulationFigures;
+import dev.banyan.bench.simulate.FaultMetrics;
+import dev.banyan.bench.simulate.MeshMetrics;
+import dev.banyan.bench.simulate.PathMetrics;
+import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.bench.simulate.SimulationPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ final class SimulationText {
     private SimulationText() {}
 
     /** The report of one run. */
-    static List<String> lines(SimulationFigures f) {
+    static List<String> lines(SimulationMetrics f) {
         List<String> lines = new ArrayList<>(List.of(
                 "protocol " + f.protocol() + ", seed " + f.seed() + ", " + f.virtualSeconds() + " virtual seconds",
                 "members  " + f.joined() + " of " + f.members() + " joined",
@@ -60,11 +60,11 @@ final class SimulationText {
         return lines;
     }
 
-    private static String stressed(SimulationFigures f) {
+    private static String stressed(SimulationMetrics f) {
         return f.pathHopsMean() == null ? "relaying member" : "physical link";
     }
 
-    private static List<String> mesh(MeshFigures mesh, String stressed) {
+    private static List<String> mesh(MeshMetrics mesh, String stressed) {
         return List.of(
                 "mesh     " + mesh.degreeMean() + " (mean), " + mesh.degreeMax()
                         + " (max) links per member; all sources reach " + mesh.pairsReached() + " of the pairs",
@@ -74,13 +74,13 @@ final class SimulationText {
                         + " (max; mean of the sources' maxima " + mesh.stressMaxMean() + ") copies per " + stressed);
     }
 
-    private static String plainNice(PathFigures plain) {
+    private static String plainNice(PathMetrics plain) {
         return "plain    NICE forwarding: stretch " + plain.stretchP50() + " (p50), " + plain.stretchP90()
                 + " (p90), stress " + plain.stressMean() + " (mean), " + plain.stressMax() + " (max), copies "
                 + plain.outDegreeMax() + " (max)";
     }
 
-    private static List<String> faults(String scenario, FaultFigures f) {
+    private static List<String> faults(String scenario, FaultMetrics f) {
         return List.of(
                 "faults   " + scenario + ": " + f.ended() + " members stopped",
                 "delivery " + f.deliveryMeanInFaults() + " of the members received a packet during faults (mean), "
@@ -92,7 +92,7 @@ final class SimulationText {
     }
 
     /** What the tree's delays are to those of a Compact Tree, or why that is not known. */
-    static String toCompactTree(SimulationFigures f) {
+    static String toCompactTree(SimulationMetrics f) {
         if (f.meanDelayToCompactTree() != null) {
             return f.meanDelayToCompactTree() + " (mean), " + f.maxDelayToCompactTree()
                     + " (max) times the delay of a Compact Tree";
@@ -103,7 +103,7 @@ final class SimulationText {
     }
 
     /** The table of a sweep: ours and the forwarding of the protocol's paper side by side. */
-    static List<String> table(List<SimulationFigures> runs) {
+    static List<String> table(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>(List.of(
                 row("", "", "stretch", "p90", "stress", "mean", "", "max", "copies", "max", "hops", "mean", "control"),
                 row(
@@ -127,9 +127,9 @@ final class SimulationText {
         return lines;
     }
 
-    private static String row(SimulationFigures f) {
-        PathFigures plain = f.plainNice();
-        MeshFigures mesh = f.mesh();
+    private static String row(SimulationMetrics f) {
+        PathMetrics plain = f.plainNice();
+        MeshMetrics mesh = f.mesh();
         return row(
                 f.members(),
                 f.protocol(),

@@ -96,10 +96,10 @@ public final class Demo {
         Path file = fileToSend(workspace);
         long fileBytes = sizeOf(file);
         CompletableFuture<String> sha256 = CompletableFuture.supplyAsync(() -> digestOf(file));
-        List<Place> places = Place.choose(CityTable.standard(), options.nodes(), options.seed());
-        Journal journal = new Journal(places, screen);
+        List<Location> places = Location.choose(CityTable.standard(), options.nodes(), options.seed());
+        TreeHistory journal = new TreeHistory(places, screen);
         introduce(file, fileBytes, places.get(0));
-        NodeSettings nodeSettings = new NodeSettings(settings, places, options);
+        DemoSettings nodeSettings = new DemoSettings(settings, places, options);
         List<DemoNode> nodes = fleet.start(
                 places, nodeSettings, workspace, waits, screen, node -> follow(node, journal, materializer));
         nodes.subList(1, nodes.size()).forEach(node -> node.group().receiveInto(node.directory()));
@@ -109,7 +109,7 @@ public final class Demo {
         showTree("Tree, with the measured round-trip time to each parent:", nodes);
         String digest = join(sha256);
         KillPlan kills = new KillPlan(options.kills(), options.seed());
-        Delivery.Outcome delivery = new Delivery(nodes, kills, journal, screen, waits).run(file, fileBytes);
+        DemoTransfer.Outcome delivery = new DemoTransfer(nodes, kills, journal, screen, waits).run(file, fileBytes);
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         List<String> unrepaired = formation.awaitRepair(survivors);
         showTree("Tree after the transfer:", survivors);
@@ -121,13 +121,13 @@ public final class Demo {
         return outcome;
     }
 
-    private void introduce(Path file, long fileBytes, Place source) {
+    private void introduce(Path file, long fileBytes, Location source) {
         screen.tell("Starting " + options.nodes() + " nodes in this JVM, each in a different city. Network delays and "
-                + NodeSettings.UPLINK_BITS_PER_SECOND / 1_000_000 + " Mbit/s uplinks are emulated.");
+                + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000 + " Mbit/s uplinks are emulated.");
         screen.tell(source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
     }
 
-    private static void follow(DemoNode node, Journal journal, Materializer materializer) {
+    private static void follow(DemoNode node, TreeHistory journal, Materializer materializer) {
         node.group()
                 .events()
                 .runForeach(event -> journal.happened(node.name(), event), materializer)

@@ -8,21 +8,21 @@ import java.util.Optional;
 
 /** A node of the demo once it has its place in the group. */
 final class DemoNode {
-    private final Place place;
+    private final Location place;
     private final Overlay overlay;
     private final Group group;
     private final Path directory;
     private volatile boolean killed;
 
     /** @param directory where it receives into */
-    DemoNode(Place place, Overlay overlay, Group group, Path directory) {
+    DemoNode(Location place, Overlay overlay, Group group, Path directory) {
         this.place = place;
         this.overlay = overlay;
         this.group = group;
         this.directory = directory;
     }
 
-    Place place() {
+    Location place() {
         return place;
     }
 

@@ -50,20 +50,20 @@ final class Fleet implements AutoCloseable {
      * @throws DemoException naming those that did not start or join
      */
     List<DemoNode> start(
-            List<Place> places,
-            NodeSettings settings,
+            List<Location> places,
+            DemoSettings settings,
             Workspace workspace,
             Waits waits,
             Screen screen,
             Consumer<DemoNode> joined) {
-        Map<Place, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
-        Place sourcePlace = places.get(0);
+        Map<Location, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
+        Location sourcePlace = places.get(0);
         CompletableFuture<Overlay> sourceStart = startLater(settings.ofSource(sourcePlace));
         awaitAll(Map.of(sourcePlace, sourceStart), "start", "not started", waits);
         Overlay source = sourceStart.join();
         nodes.put(sourcePlace, join(source, sourcePlace, workspace, joined));
-        Map<Place, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
-        for (Place place : places.subList(1, places.size())) {
+        Map<Location, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
+        for (Location place : places.subList(1, places.size())) {
             CompletableFuture<Overlay> start = startLater(settings.ofReceiver(place, source.controlAddress()));
             starts.put(place, start);
             nodes.put(place, start.thenCompose(overlay -> join(overlay, place, workspace, joined)));
@@ -97,7 +97,7 @@ final class Fleet implements AutoCloseable {
     }
 
     private static CompletableFuture<DemoNode> join(
-            Overlay overlay, Place place, Workspace workspace, Consumer<DemoNode> joined) {
+            Overlay overlay, Location place, Workspace workspace, Consumer<DemoNode> joined) {
         Path directory = workspace.directoryOf(place.node());
         return overlay.join(GROUP).toCompletableFuture().thenApply(group -> {
             DemoNode node = new DemoNode(place, overlay, group, directory);
@@ -107,7 +107,8 @@ final class Fleet implements AutoCloseable {
     }
 
     /** @throws DemoException naming a node that failed, or all that have not done it when the wait is given up */
-    private static <T> void awaitAll(Map<Place, CompletableFuture<T>> steps, String step, String lacking, Waits waits) {
+    private static <T> void awaitAll(
+            Map<Location, CompletableFuture<T>> steps, String step, String lacking, Waits waits) {
         Waits.Wait wait = waits.begin();
         for (List<String> behind = behind(steps, step); !behind.isEmpty(); behind = behind(steps, step)) {
             if (wait.over(behind, lacking, behind)) {
@@ -118,7 +119,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /** Nodes that have yet to do a step. */
-    private static <T> List<String> behind(Map<Place, CompletableFuture<T>> steps, String step) {
+    private static <T> List<String> behind(Map<Location, CompletableFuture<T>> steps, String step) {
         List<String> behind = new ArrayList<>();
         steps.forEach((place, done) -> {
             try {

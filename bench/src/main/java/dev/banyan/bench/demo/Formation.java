@@ -13,12 +13,12 @@ final class Formation {
     /** Each look asks every node, and they have to share few processors. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
-    private final Journal journal;
+    private final TreeHistory journal;
     private final Duration calm;
     private final Waits waits;
 
     /** @param calm the whole tree counts as formed when nobody has moved for this time */
-    Formation(Journal journal, Duration calm, Waits waits) {
+    Formation(TreeHistory journal, Duration calm, Waits waits) {
         this.journal = journal;
         this.calm = calm;
         this.waits = waits;

@@ -18,11 +18,11 @@ final class Verdict {
 
     private final DemoOptions options;
     private final List<DemoNode> nodes;
-    private final Journal journal;
+    private final TreeHistory journal;
     private final Screen screen;
 
     /** @param nodes all nodes, dead ones too, the source first */
-    Verdict(DemoOptions options, List<DemoNode> nodes, Journal journal, Screen screen) {
+    Verdict(DemoOptions options, List<DemoNode> nodes, TreeHistory journal, Screen screen) {
         this.options = options;
         this.nodes = nodes;
         this.journal = journal;
@@ -35,7 +35,7 @@ final class Verdict {
      * @param unrepaired what is wrong with the tree at the end
      * @param sha256 of the original before it was sent, in hex
      */
-    DemoOutcome give(Delivery.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
+    DemoOutcome give(DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         Map<String, String> faults = Copies.faults(copies(survivors, delivery.transfer(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
@@ -69,7 +69,7 @@ final class Verdict {
                 .orElse("; it does not know the transfer");
     }
 
-    private DemoReport report(Delivery.Outcome delivery, List<DemoNode> survivors, int verified, long fileBytes) {
+    private DemoReport report(DemoTransfer.Outcome delivery, List<DemoNode> survivors, int verified, long fileBytes) {
         long sentBytes = delivery.result()
                 .map(TransferResult::bytesSent)
                 .or(() -> nodes.get(0).statusOf(delivery.transfer()).map(TransferStatus::bytesSent))
@@ -105,9 +105,9 @@ final class Verdict {
         return ascending.get(Math.max(0, (int) Math.ceil(part * ascending.size()) - 1));
     }
 
-    private void tell(DemoReport report, Delivery.Outcome delivery, String sha256, List<String> problems) {
+    private void tell(DemoReport report, DemoTransfer.Outcome delivery, String sha256, List<String> problems) {
         delivery.result()
-                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + Delivery.account(result, nodes)));
+                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + DemoTransfer.account(result, nodes)));
         screen.tell(Screen.Tone.FAINT, repairs(report));
         screen.tell(
                 Screen.Tone.FAINT,

@@ -31,10 +31,10 @@ abstract class Crew {
     private final PartFleet fleet;
     private final Path copies;
     private int sent;
-    final Hosts network;
+    final BenchHosts network;
     final List<PartProcess> hosts = new ArrayList<>();
 
-    Crew(Contestant contestant, Hosts network, PartFleet fleet) {
+    Crew(Contestant contestant, BenchHosts network, PartFleet fleet) {
         this.contestant = contestant;
         this.network = network;
         this.fleet = fleet;
@@ -42,7 +42,7 @@ abstract class Crew {
     }
 
     /** Starts so many receivers and a source, ready to send. */
-    static Crew of(Contestant contestant, int members, Hosts network, PartFleet fleet) {
+    static Crew of(Contestant contestant, int members, BenchHosts network, PartFleet fleet) {
         Crew crew = switch (contestant) {
             case BANYAN -> new GroupCrew(GroupCrew.Shape.BEST, network, fleet);
             case ARIA2 -> new SwarmCrew(network, fleet);

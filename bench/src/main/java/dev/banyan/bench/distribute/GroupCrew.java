@@ -36,7 +36,7 @@ final class GroupCrew extends Crew {
     private List<String> seeds = List.of();
     private int restarts;
 
-    GroupCrew(Shape shape, Hosts network, PartFleet fleet) {
+    GroupCrew(Shape shape, BenchHosts network, PartFleet fleet) {
         super(Contestant.BANYAN, network, fleet);
         this.shape = shape;
     }

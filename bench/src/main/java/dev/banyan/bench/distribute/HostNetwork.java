@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * perhaps a delay ({@code tc netem}). Made by the constructor, gone with {@link #close} or with this JVM; what a killed run left is
  * removed by the next one.
  */
-final class HostNetwork implements Hosts, AutoCloseable {
+final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String PREFIX = "banyan-bench-";
     /** What the next sender waits for at most; longer queues are dropped from, as in a switch. */
     private static final String QUEUE = "100ms";

@@ -13,7 +13,7 @@ import java.util.List;
 final class PipeCrew extends Crew {
     private final Contestant shape;
 
-    PipeCrew(Contestant shape, Hosts network, PartFleet fleet) {
+    PipeCrew(Contestant shape, BenchHosts network, PartFleet fleet) {
         super(shape, network, fleet);
         this.shape = shape;
     }

@@ -54,8 +54,8 @@ public final class ReceiveBench {
     private Crew crew(Contestant contestant, PartFleet fleet) {
         tell(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
         return contestant == Contestant.BANYAN
-                ? new GroupCrew(GroupCrew.Shape.CHAIN, Hosts.LOOPBACK, fleet).started(RECEIVERS)
-                : Crew.of(contestant, RECEIVERS, Hosts.LOOPBACK, fleet);
+                ? new GroupCrew(GroupCrew.Shape.CHAIN, BenchHosts.LOOPBACK, fleet).started(RECEIVERS)
+                : Crew.of(contestant, RECEIVERS, BenchHosts.LOOPBACK, fleet);
     }
 
     private void warmUp(String name, Crew crew, Path file) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** BitTorrent peers. */
 final class SwarmCrew extends Crew {
-    SwarmCrew(Hosts network, PartFleet fleet) {
+    SwarmCrew(BenchHosts network, PartFleet fleet) {
         super(Contestant.ARIA2, network, fleet);
     }
 

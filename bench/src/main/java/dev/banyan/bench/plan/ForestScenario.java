@@ -1,7 +1,7 @@
 package dev.banyan.bench.plan;
 
-import dev.banyan.bench.plan.ForestFigures.LeaveFigures;
-import dev.banyan.bench.plan.ForestFigures.StripeFigures;
+import dev.banyan.bench.plan.ForestMetrics.LeaveFigures;
+import dev.banyan.bench.plan.ForestMetrics.StripeFigures;
 import dev.banyan.tree.forest.CompactTree;
 import dev.banyan.tree.forest.Forest;
 import dev.banyan.tree.forest.ForestRoster;
@@ -48,11 +48,11 @@ public record ForestScenario(
      *
      * @throws IllegalArgumentException if the limit cannot reach all in all stripes
      */
-    public ForestFigures run() {
+    public ForestMetrics run() {
         ForestRoster roster = ForestRoster.uniform(topology.size(), source, limit);
         Forest forest = Forest.plan(topology::oneWayNanos, roster, settings);
         Compared compared = compare(forest);
-        return new ForestFigures(
+        return new ForestMetrics(
                 roster.size(),
                 topology.place(source),
                 settings.stripes(),

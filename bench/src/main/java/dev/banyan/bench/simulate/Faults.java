@@ -150,14 +150,14 @@ final class Faults {
 
     /** Null if there were no faults. */
     @Nullable
-    FaultFigures figures() {
+    FaultMetrics figures() {
         List<Deliveries.Delivery> done = deliveries.done();
         if (windows.isEmpty() || done.isEmpty()) {
             return null;
         }
         long lastEnd = windows.get(windows.size() - 1).toNanos();
         Percentiles recovery = Rounded.percentiles(recoveries.millis());
-        return new FaultFigures(
+        return new FaultMetrics(
                 endedCount,
                 Rounded.of(done.stream()
                         .filter(d -> windows.stream().anyMatch(w -> w.holds(d.sentNanos())))

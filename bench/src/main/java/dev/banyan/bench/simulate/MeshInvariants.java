@@ -17,7 +17,7 @@ final class MeshInvariants {
     private final NaradaSettings settings;
     private final TreeMap<NodeId, MeshView> views = new TreeMap<>();
     private final TreeSet<String> found = new TreeSet<>();
-    private final LastingFlaws lasting = new LastingFlaws();
+    private final PersistentViolations lasting = new PersistentViolations();
 
     MeshInvariants(NaradaSettings settings) {
         this.settings = settings;

@@ -11,7 +11,7 @@ import java.util.stream.DoubleStream;
 final class MeshQuality {
     private final List<Integer> degrees;
     private final List<double[]> relativeDelays = new ArrayList<>();
-    private final List<PathFigures> trees = new ArrayList<>();
+    private final List<PathMetrics> trees = new ArrayList<>();
 
     private MeshQuality(MeshPaths paths) {
         this.degrees = paths.members().stream().map(paths::degree).toList();
@@ -32,15 +32,15 @@ final class MeshQuality {
         return relativeDelays.stream().flatMapToDouble(Arrays::stream).toArray();
     }
 
-    MeshFigures figures() {
+    MeshMetrics figures() {
         Percentiles rdp = Rounded.percentiles(relativeDelays());
         Percentiles degree = Rounded.percentiles(
                 degrees.stream().mapToDouble(Integer::doubleValue).toArray());
         Percentiles stressMax = Rounded.percentiles(
-                trees.stream().mapToDouble(PathFigures::stressMax).toArray());
+                trees.stream().mapToDouble(PathMetrics::stressMax).toArray());
         DoubleStream stressMeans =
                 trees.stream().mapToDouble(t -> t.stressMean().doubleValue());
-        return new MeshFigures(
+        return new MeshMetrics(
                 Rounded.of(degree.mean()),
                 (int) degree.max(),
                 Rounded.of(pairsReached()),

@@ -1,7 +1,7 @@
 package dev.banyan.bench.simulate;
 
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.nice.NiceSettings;
-import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.SortedMap;
@@ -16,10 +16,10 @@ import java.util.TreeSet;
  */
 final class NiceInvariants {
     private final NiceSettings settings;
-    private final TreeMap<NodeId, List<Roster>> clusters = new TreeMap<>();
-    private final TreeMap<Integer, TreeMap<NodeId, Roster>> led = new TreeMap<>();
+    private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
+    private final TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> led = new TreeMap<>();
     private final TreeSet<String> found = new TreeSet<>();
-    private final LastingFlaws lasting = new LastingFlaws();
+    private final PersistentViolations lasting = new PersistentViolations();
 
     NiceInvariants(NiceSettings settings) {
         this.settings = settings;
@@ -30,7 +30,7 @@ final class NiceInvariants {
      *
      * @return what was wrong in every look so far; empty once each statement has held once
      */
-    List<String> remember(SortedMap<NodeId, List<Roster>> clustersOfLiving) {
+    List<String> remember(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
         clusters.clear();
         clusters.putAll(clustersOfLiving);
         found.clear();
@@ -49,7 +49,7 @@ final class NiceInvariants {
             if (rosters.isEmpty()) {
                 found.add(node + " is in no cluster");
             }
-            for (Roster roster : rosters) {
+            for (ClusterRoster roster : rosters) {
                 if (roster.leader().equals(node)) {
                     led.computeIfAbsent(roster.layer(), l -> new TreeMap<>()).put(node, roster);
                 } else if (roster.layer() != rosters.size() - 1) {
@@ -59,8 +59,8 @@ final class NiceInvariants {
         });
     }
 
-    private void checkAgreement(NodeId node, Roster roster) {
-        Roster truth = led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
+    private void checkAgreement(NodeId node, ClusterRoster roster) {
+        ClusterRoster truth = led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
         if (truth == null) {
             found.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
         } else if (!truth.members().equals(roster.members())) {
@@ -68,7 +68,7 @@ final class NiceInvariants {
         }
     }
 
-    private void checkCluster(NodeId leader, Roster roster) {
+    private void checkCluster(NodeId leader, ClusterRoster roster) {
         int layer = roster.layer();
         int size = roster.members().size();
         int top = led.lastKey();
@@ -82,7 +82,7 @@ final class NiceInvariants {
         if (!clusters.keySet().containsAll(roster.members())) {
             found.add(cluster + " contains dead members");
         }
-        List<Roster> own = clusters.getOrDefault(leader, List.of());
+        List<ClusterRoster> own = clusters.getOrDefault(leader, List.of());
         if (layer < top && own.stream().noneMatch(r -> r.layer() == layer + 1)) {
             found.add(leader + " leads layer " + layer + " and is not in the layer above");
         }

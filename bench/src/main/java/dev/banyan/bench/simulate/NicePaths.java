@@ -1,7 +1,7 @@
 package dev.banyan.bench.simulate;
 
 import dev.banyan.sim.SimNames;
-import dev.banyan.tree.nice.Roster;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
  * all its clusters, except the cluster of the member it came from. The fan-out has no bound there.
  */
 final class NicePaths implements DataPaths {
-    private final TreeMap<Integer, List<Roster>> clusters = new TreeMap<>();
+    private final TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
 
     /** @param clusters those of each member, layer 0 first; the list is copied */
-    NicePaths(SortedMap<Integer, List<Roster>> clusters) {
+    NicePaths(SortedMap<Integer, List<ClusterRoster>> clusters) {
         this.clusters.putAll(clusters);
     }
 
@@ -44,7 +44,7 @@ final class NicePaths implements DataPaths {
     /** @param from the member itself if it is the source */
     private List<Copy> forwarded(int member, int from) {
         List<Copy> copies = new ArrayList<>();
-        for (Roster cluster : clusters.getOrDefault(member, List.of())) {
+        for (ClusterRoster cluster : clusters.getOrDefault(member, List.of())) {
             List<Integer> others =
                     cluster.members().stream().map(SimNames::index).toList();
             if (from == member || !others.contains(from)) {
@@ -56,7 +56,7 @@ final class NicePaths implements DataPaths {
 
     /** The clusters as the members' builders have them now. */
     static NicePaths of(SortedMap<NodeId, WatchedBuilder> builders) {
-        TreeMap<Integer, List<Roster>> clusters = new TreeMap<>();
+        TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
         builders.forEach((node, builder) -> clusters.put(SimNames.index(node), builder.clusters()));
         return new NicePaths(clusters);
     }

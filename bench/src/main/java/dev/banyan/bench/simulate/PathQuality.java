@@ -81,14 +81,14 @@ final class PathQuality {
                 .toArray();
     }
 
-    PathFigures figures() {
+    PathMetrics figures() {
         Percentiles stretch = Rounded.percentiles(stretches());
         Percentiles degree = positive(copiesSent);
         Percentiles stress = routers == null ? degree : positive(copiesOnLink);
         BigDecimal hopsMean = routers == null
                 ? null
                 : Rounded.of(receivers().mapToLong(m -> hops[m]).average().orElse(0));
-        return new PathFigures(
+        return new PathMetrics(
                 reachedCount(),
                 Rounded.of(stretch.at(50)),
                 Rounded.of(stretch.at(90)),

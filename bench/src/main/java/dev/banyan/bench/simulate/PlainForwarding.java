@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param stretches delays along those paths over direct ones
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
-record PlainForwarding(@Nullable PathFigures nice, @Nullable MeshFigures mesh, double[] stretches) {
+record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, double[] stretches) {
     static PlainForwarding of(
             BuilderProtocol protocol, SimulationWorld world, SortedMap<NodeId, WatchedBuilder> builders) {
         if (protocol == BuilderProtocol.NICE) {

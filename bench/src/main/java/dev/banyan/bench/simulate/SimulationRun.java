@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param curves what it measured, in the detail that plots need
  * @param broken the invariant that does not hold at the end, with the command that shows it again; empty if all do
  */
-public record SimulationRun(SimulationFigures figures, Curves curves, Optional<String> broken) {
+public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<String> broken) {
     /** A point of a curve. */
     public record Point(double x, double y) {}
 

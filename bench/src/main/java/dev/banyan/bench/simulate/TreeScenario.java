@@ -14,7 +14,7 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.forest.CompactTree;
 import dev.banyan.tree.member.BuilderProtocol;
 import dev.banyan.tree.narada.MeshView;
-import dev.banyan.tree.nice.Roster;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -166,7 +166,7 @@ public final class TreeScenario {
         }
         PathQuality tree = treeQuality();
         PlainForwarding plain = PlainForwarding.of(plan.protocol(), world, livingBuilders());
-        SimulationFigures figures = figures(tree, plain);
+        SimulationMetrics figures = figures(tree, plain);
         Curves curves = curves(tree, plain);
         return new SimulationRun(figures, curves, broken());
     }
@@ -230,8 +230,8 @@ public final class TreeScenario {
         return lasting.stream().findFirst().map(why -> what + why + " (and " + (lasting.size() - 1) + " more)");
     }
 
-    private SortedMap<NodeId, List<Roster>> rosters() {
-        TreeMap<NodeId, List<Roster>> rosters = new TreeMap<>();
+    private SortedMap<NodeId, List<ClusterRoster>> rosters() {
+        TreeMap<NodeId, List<ClusterRoster>> rosters = new TreeMap<>();
         livingBuilders().forEach((node, builder) -> rosters.put(node, builder.clusters()));
         return rosters;
     }
@@ -242,8 +242,8 @@ public final class TreeScenario {
                 .toList();
     }
 
-    private SimulationFigures figures(PathQuality tree, PlainForwarding plain) {
-        PathFigures paths = tree.figures();
+    private SimulationMetrics figures(PathQuality tree, PlainForwarding plain) {
+        PathMetrics paths = tree.figures();
         Optional<CompactTree> compact = compactTree(tree);
         Percentiles join = Rounded.percentiles(joins.joinMillis());
         Percentiles known = Rounded.percentiles(livingBuilders().values().stream()
@@ -253,7 +253,7 @@ public final class TreeScenario {
                 .map(node -> (double) peersRemembered(node))
                 .toList());
         Percentiles bytes = control != null ? control : Rounded.percentiles();
-        return new SimulationFigures(
+        return new SimulationMetrics(
                 plan.protocol().settingName(),
                 plan.members(),
                 (int) group.alive().stream()

@@ -2,8 +2,8 @@ package dev.banyan.bench.simulate;
 
 import dev.banyan.tree.narada.MeshView;
 import dev.banyan.tree.narada.Narada;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.nice.Nice;
-import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
@@ -42,7 +42,7 @@ final class WatchedBuilder implements TreeProtocol {
     }
 
     /** The clusters of NICE this member is in, layer 0 first; none with another protocol. */
-    List<Roster> clusters() {
+    List<ClusterRoster> clusters() {
         return builder instanceof Nice nice ? nice.clusters() : List.of();
     }
 
@@ -54,7 +54,7 @@ final class WatchedBuilder implements TreeProtocol {
     /** Others that the builder keeps account of (those in NICE's clusters, Narada's members) or offers as parents. */
     Set<NodeId> peersKnown() {
         TreeSet<NodeId> known = new TreeSet<>();
-        for (Roster cluster : clusters()) {
+        for (ClusterRoster cluster : clusters()) {
             known.addAll(cluster.members());
         }
         if (builder instanceof Narada narada) {

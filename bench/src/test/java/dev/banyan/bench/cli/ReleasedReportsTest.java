@@ -12,8 +12,8 @@ import dev.banyan.bench.live.node.NodeReport;
 import dev.banyan.bench.live.overload.OverloadReport;
 import dev.banyan.bench.live.relay.RelayReport;
 import dev.banyan.bench.live.repair.RepairReport;
-import dev.banyan.bench.plan.ForestFigures;
-import dev.banyan.bench.simulate.SimulationFigures;
+import dev.banyan.bench.plan.ForestMetrics;
+import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.overlay.Recording;
 import java.io.IOException;
 import java.util.Map;
@@ -26,8 +26,8 @@ class ReleasedReportsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Map<String, Class<?>> REPORTS = Map.of(
             "demo", DemoReport.class,
-            "simulate", SimulationFigures.class,
-            "plan", ForestFigures.class,
+            "simulate", SimulationMetrics.class,
+            "plan", ForestMetrics.class,
             "bench distribute", DistributeReport.class,
             "bench receive", ReceiveReport.class,
             "bench fanout", FanoutReport.class,

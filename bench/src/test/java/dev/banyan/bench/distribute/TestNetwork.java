@@ -27,8 +27,8 @@ public final class TestNetwork {
     }
 
     /** The same hosts, for processes that are not measured. */
-    static Hosts quick(Hosts hosts) {
-        return new Hosts() {
+    static BenchHosts quick(BenchHosts hosts) {
+        return new BenchHosts() {
             @Override
             public String address(int host) {
                 return hosts.address(host);

@@ -18,7 +18,7 @@ class LinkStressTest {
     @ParameterizedTest
     @CsvSource({"16, 1.86", "32, 1.90", "64, 1.63"})
     void isWhatThePlainForwardingHasOnSuchGraphs(int members, double expected) {
-        SimulationFigures figures = figures(members, 1);
+        SimulationMetrics figures = figures(members, 1);
 
         assertThat(figures.joined()).isEqualTo(members);
         assertThat(figures.plainNice().reached()).isEqualTo(members);
@@ -28,19 +28,19 @@ class LinkStressTest {
     /** In the mean of some graphs: on one of them the worst link of either is a matter of luck (4 to 13 copies, 8 to 14). */
     @Test
     void isNoLargerThanThatOfThePlainForwardingInAGroupOf64() {
-        List<SimulationFigures> runs =
+        List<SimulationMetrics> runs =
                 LongStream.rangeClosed(1, 6).mapToObj(seed -> figures(64, seed)).toList();
 
         assertThat(runs)
                 .allSatisfy(figures -> assertThat(figures.stressMean())
                         .isLessThanOrEqualTo(figures.plainNice().stressMean()));
-        assertThat(runs.stream().mapToInt(SimulationFigures::stressMax).sum())
+        assertThat(runs.stream().mapToInt(SimulationMetrics::stressMax).sum())
                 .isLessThanOrEqualTo(runs.stream()
                         .mapToInt(figures -> figures.plainNice().stressMax())
                         .sum());
     }
 
-    private static SimulationFigures figures(int members, long seed) {
+    private static SimulationMetrics figures(int members, long seed) {
         SimulationPlan plan = new SimulationPlan(
                 BuilderProtocol.NICE, members, seed, 4, Duration.ofMinutes(2), Optional.empty(), Scenario.NONE);
         SimulationWorld world = SimulationWorld.ofTransitStub(plan, ROUTERS, Optional.empty());

@@ -83,7 +83,7 @@ class MeshPathsTest {
     void figuresAreThoseOfAllSources() {
         Topology line = Topology.ofMatrix(MatrixFile.parse("line", "a,b,c\n0,20,20\n20,0,20\n20,20,0"), 3, 1);
 
-        MeshFigures figures = MeshQuality.of(line, chain()).figures();
+        MeshMetrics figures = MeshQuality.of(line, chain()).figures();
 
         assertThat(figures.degreeMax()).isEqualTo(2);
         assertThat(figures.degreeMean()).isEqualByComparingTo("1.333");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.sim.SimNames;
 import dev.banyan.tree.config.Section;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.nice.NiceSettings;
-import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.TreeMap;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 class NiceInvariantsTest {
     private final NiceInvariants invariants =
             new NiceInvariants(NiceSettings.from(Section.at(ConfigFactory.defaultReference(), "banyan.tree.nice")));
-    private final TreeMap<NodeId, List<Roster>> clusters = new TreeMap<>();
+    private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
 
     private static NodeId node(int index) {
         return SimNames.id(index, 1);
     }
 
-    private static Roster cluster(int leader, int size) {
-        return new Roster(
+    private static ClusterRoster cluster(int leader, int size) {
+        return new ClusterRoster(
                 0,
                 1,
                 node(leader),
@@ -33,7 +33,7 @@ class NiceInvariantsTest {
                         .toList());
     }
 
-    private List<String> allIn(Roster roster) {
+    private List<String> allIn(ClusterRoster roster) {
         roster.members().forEach(member -> clusters.put(member, List.of(roster)));
         return invariants.remember(clusters);
     }
@@ -56,14 +56,14 @@ class NiceInvariantsTest {
 
     @Test
     void theDeadAreInNoCluster() {
-        Roster roster = cluster(0, 4);
+        ClusterRoster roster = cluster(0, 4);
         clusters.put(node(0), List.of(roster));
         assertThat(invariants.remember(clusters)).singleElement().asString().endsWith("contains dead members");
     }
 
     @Test
     void thereIsOneTop() {
-        clusters.put(node(7), List.of(new Roster(0, 1, node(7), List.of(node(7)))));
+        clusters.put(node(7), List.of(new ClusterRoster(0, 1, node(7), List.of(node(7)))));
         assertThat(allIn(cluster(0, 3))).containsExactly("the top layer has more than one cluster");
     }
 

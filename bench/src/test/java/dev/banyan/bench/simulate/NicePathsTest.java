@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.bench.simulate.DataPaths.Copy;
 import dev.banyan.sim.SimNames;
-import dev.banyan.tree.nice.Roster;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.TreeMap;
@@ -16,8 +16,8 @@ class NicePathsTest {
         return SimNames.id(index, 1);
     }
 
-    private static Roster cluster(int layer, int leader, int... members) {
-        return new Roster(
+    private static ClusterRoster cluster(int layer, int leader, int... members) {
+        return new ClusterRoster(
                 layer,
                 1,
                 node(leader),
@@ -26,10 +26,10 @@ class NicePathsTest {
 
     /** Two clusters, of 0 to 2 and of 3 to 5, led by 0 and 3, which form the layer above. */
     private static NicePaths twoClusters() {
-        Roster left = cluster(0, 0, 0, 1, 2);
-        Roster right = cluster(0, 3, 3, 4, 5);
-        Roster top = cluster(1, 0, 0, 3);
-        TreeMap<Integer, List<Roster>> clusters = new TreeMap<>();
+        ClusterRoster left = cluster(0, 0, 0, 1, 2);
+        ClusterRoster right = cluster(0, 3, 3, 4, 5);
+        ClusterRoster top = cluster(1, 0, 0, 3);
+        TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
         clusters.put(0, List.of(left, top));
         clusters.put(1, List.of(left));
         clusters.put(2, List.of(left));

@@ -29,7 +29,7 @@ class PathQualityTest {
 
     @Test
     void withoutRoutersTheStressIsThatOfRelays() {
-        PathFigures figures = PathQuality.of(LINE, 0, source -> List.of(new Copy(0, 1), new Copy(0, 2), new Copy(1, 3)))
+        PathMetrics figures = PathQuality.of(LINE, 0, source -> List.of(new Copy(0, 1), new Copy(0, 2), new Copy(1, 3)))
                 .figures();
 
         assertThat(figures.stressMax()).isEqualTo(2);
@@ -69,7 +69,7 @@ class PathQualityTest {
             hops += length[0];
         }
 
-        PathFigures star = PathQuality.of(
+        PathMetrics star = PathQuality.of(
                         graph,
                         0,
                         source -> IntStream.range(1, 10)

@@ -86,7 +86,7 @@ public final class SimGroup {
         this.surroundings = new SimNode.Surroundings(
                 this::changed,
                 simulation::isCalm,
-                new BeaconWave(this, settings.attach()),
+                new RootHeartbeatWave(this, settings.attach()),
                 this::address,
                 starting -> starting.newLive(book, receipts),
                 sizes,

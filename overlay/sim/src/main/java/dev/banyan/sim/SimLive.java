@@ -5,10 +5,10 @@ import dev.banyan.overlay.group.core.LiveFeed;
 import dev.banyan.overlay.group.core.StreamHost;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveInspection;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -233,7 +233,7 @@ public final class SimLive {
         if (bytes > 0) {
             logs.append(publisher.stream, bytes);
             long have = logs.have(publisher.stream);
-            Position last = book.boundary(publisher.stream, have);
+            StreamPosition last = book.boundary(publisher.stream, have);
             long nextEnd = book.nextEnd(publisher.stream, have);
             streams().appended((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
             streams().run(shell.now());
@@ -308,7 +308,7 @@ public final class SimLive {
             }
             logs.appendAt(effect.stream(), data.from() + effect.skip(), effect.bytes());
             long have = logs.have(effect.stream());
-            Position last = book.boundary(effect.stream(), have);
+            StreamPosition last = book.boundary(effect.stream(), have);
             long nextEnd = book.nextEnd(effect.stream(), have);
             streams().appended((core, now) -> core.appended(now, effect.stream(), last, nextEnd));
         }

@@ -9,7 +9,7 @@ import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
-import dev.banyan.tree.attach.BeaconStream;
+import dev.banyan.tree.attach.RootHeartbeatStream;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
@@ -175,7 +175,7 @@ public final class SimNode implements SimProcess {
     }
 
     /** Hears that stream from that node on; see {@link Attachment#hear}. */
-    boolean hear(BeaconStream stream, SimNode from) {
+    boolean hear(RootHeartbeatStream stream, SimNode from) {
         boolean news = attachment().hear(stream, from.id(), from.attachment().delayNanos());
         if (news) {
             carrier = from;

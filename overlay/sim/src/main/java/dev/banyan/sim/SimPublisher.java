@@ -1,8 +1,8 @@
 package dev.banyan.sim;
 
 import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 public final class SimPublisher {
     final StreamId stream;
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();
-    private final TreeMap<Long, Position> unwritten = new TreeMap<>();
+    private final TreeMap<Long, StreamPosition> unwritten = new TreeMap<>();
     private Optional<String> failure = Optional.empty();
     private int audience;
     private int receiptsAsked;
@@ -63,7 +63,7 @@ public final class SimPublisher {
         receiptsAsked++;
     }
 
-    void say(Position end) {
+    void say(StreamPosition end) {
         unwritten.put(end.number(), end);
     }
 

@@ -2,8 +2,8 @@ package dev.banyan.sim;
 
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +147,7 @@ public final class SimSubscriber {
 
     void gap(LiveEffect.GapFound gap) {
         Reading reading = readings.get(gap.stream());
-        Position resume = gap.resume();
+        StreamPosition resume = gap.resume();
         if (reading == null || resume.offset() < reading.offset) {
             fail(gap.stream(), "a gap up to " + resume + ", before data that was already delivered");
             return;

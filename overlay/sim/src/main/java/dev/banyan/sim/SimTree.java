@@ -31,7 +31,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     /** Carries beacons to children over resting links, and on from there. */
     interface Beacons {
         /** The beacon leaves that node for its child now. */
-        void carry(NodeId from, NodeId child, AttachMessage.Beacon beacon);
+        void carry(NodeId from, NodeId child, AttachMessage.RootHeartbeat beacon);
 
         /** With the next beacon a node that hears a stream has something to tell its children: one is new, or its delay is. */
         void tellChildren(int node);
@@ -294,7 +294,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (at == null) {
             return;
         }
-        if (message instanceof AttachMessage.Beacon beacon && simLinks.isResting(at.link)) {
+        if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(at.link)) {
             beacons.carry(shell.id, at.peer, beacon);
         } else {
             simLinks.send(at.link, message, SimWire.FRAME_BYTES + message.wireBytes());

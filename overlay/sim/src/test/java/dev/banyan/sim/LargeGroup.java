@@ -22,7 +22,7 @@ import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
-import dev.banyan.tree.attach.Certificate;
+import dev.banyan.tree.attach.MembershipRecord;
 import dev.banyan.tree.attach.Position;
 import dev.banyan.tree.attach.Urgency;
 import dev.banyan.tree.config.Section;
@@ -157,19 +157,19 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         int most = 128;
         for (int first = CHILDREN; first < members; first += most) {
             Member via = member(first / most % CHILDREN);
-            List<Certificate> certificates = new ArrayList<>();
+            List<MembershipRecord> memberRecords = new ArrayList<>();
             for (int i = first; i < Math.min(members, first + most); i++) {
-                certificates.add(new Certificate(member(i), 1, Optional.of(via.id()), false, false));
+                memberRecords.add(new MembershipRecord(member(i), 1, Optional.of(via.id()), false, false));
             }
-            report("join", via, certificates);
+            report("join", via, memberRecords);
             pass("tick while members join", 10);
         }
         pass("tick", 3_000);
     }
 
-    private void report(String what, Member via, List<Certificate> certificates) {
+    private void report(String what, Member via, List<MembershipRecord> memberRecords) {
         int link = links.get(via.id());
-        TreeMessage report = new AttachMessage.Report(certificates, CHILDREN, 1, origin());
+        TreeMessage report = new AttachMessage.Report(memberRecords, CHILDREN, 1, origin());
         timed(what, () -> core.received(now, link, report));
     }
 
@@ -200,7 +200,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         }
     }
 
-    /** An older root turns up, takes this node with all below it, and dies; this node is its heir. */
+    /** An older root turns up, takes this node with all below it, and dies; this node is its successor. */
     void changeRoot() {
         older = new Member(id("older" + beacons), new Rank(0, 1, id("older" + beacons)), CHILDREN, "older:1");
         timed("contacts", () -> core.contacts(now, List.of(older.id(), SELF)));
@@ -223,9 +223,9 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         timed(
                 "root lost",
                 () -> core.received(
-                        now, link, new AttachMessage.Lineage(older, Optional.of(self), List.of(older.id()))));
+                        now, link, new AttachMessage.AncestorPath(older, Optional.of(self), List.of(older.id()))));
         for (int i = 0; i < 10; i++) {
-            timed("beacon", () -> core.received(now, link, new AttachMessage.Beacon(++beacons, 0, 0)));
+            timed("beacon", () -> core.received(now, link, new AttachMessage.RootHeartbeat(++beacons, 0, 0)));
             pass("tick while it reports all", 200);
         }
         timed("root again", () -> core.linkClosed(now, link, "killed", true));

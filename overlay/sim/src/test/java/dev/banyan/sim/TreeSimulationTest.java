@@ -92,7 +92,7 @@ class TreeSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theHeirTakesOverWhenTheRootDiesAndMembersWaitForItsFirstBeacon(long seed) {
+    void theSuccessorTakesOverWhenTheRootDiesAndMembersWaitForItsFirstBeacon(long seed) {
         SimGroup group = grown(seed, 30, 4);
         Map<NodeId, Long> heardNanos = new HashMap<>();
         List<NodeId> hasty = new ArrayList<>();
@@ -113,11 +113,15 @@ class TreeSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void theOldestThatAnswersFoundsTheTreeAnewWhenRootAndHeirDie(long seed) {
+    void theOldestThatAnswersFoundsTheTreeAnewWhenRootAndSuccessorDie(long seed) {
         SimGroup group = grown(seed, 60, 4);
         group.crash(0);
-        group.crash(SimNames.index(
-                group.node(1).orElseThrow().attachment().heir().orElseThrow().id()));
+        group.crash(SimNames.index(group.node(1)
+                .orElseThrow()
+                .attachment()
+                .successor()
+                .orElseThrow()
+                .id()));
         SimGroups.becomesOneTree(group, Duration.ofSeconds(20));
     }
 }

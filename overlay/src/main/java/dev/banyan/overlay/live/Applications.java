@@ -9,30 +9,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The publishers and subscriptions of one group at this node. On the group's event loop only. */
 final class Applications {
-    private final Map<StreamId, Outgoing> publishers = new LinkedHashMap<>();
-    private final Map<Long, Incoming> subscriptions = new LinkedHashMap<>();
+    private final Map<StreamId, LocalPublisher> publishers = new LinkedHashMap<>();
+    private final Map<Long, LocalSubscription> subscriptions = new LinkedHashMap<>();
 
-    void add(StreamId stream, Outgoing publisher) {
+    void add(StreamId stream, LocalPublisher publisher) {
         publishers.put(stream, publisher);
     }
 
-    void add(long number, Incoming subscription) {
+    void add(long number, LocalSubscription subscription) {
         subscriptions.put(number, subscription);
     }
 
     @Nullable
-    Outgoing removePublisher(StreamId stream) {
+    LocalPublisher removePublisher(StreamId stream) {
         return publishers.remove(stream);
     }
 
     @Nullable
-    Incoming removeSubscription(long number) {
+    LocalSubscription removeSubscription(long number) {
         return subscriptions.remove(number);
     }
 
     /** Nothing happens if the publisher is gone. */
-    void withPublisher(StreamId stream, Consumer<Outgoing> then) {
-        Outgoing publisher = publishers.get(stream);
+    void withPublisher(StreamId stream, Consumer<LocalPublisher> then) {
+        LocalPublisher publisher = publishers.get(stream);
         if (publisher != null) {
             then.accept(publisher);
         }
@@ -40,20 +40,20 @@ final class Applications {
 
     /** Nothing happens if the subscription is gone. */
     void withSubscriber(long subscription, Consumer<SubscriberListener> then) {
-        Incoming subscribed = subscriptions.get(subscription);
+        LocalSubscription subscribed = subscriptions.get(subscription);
         if (subscribed != null) {
             then.accept(subscribed.listener());
         }
     }
 
-    List<Outgoing> publishers() {
+    List<LocalPublisher> publishers() {
         return List.copyOf(publishers.values());
     }
 
     /** Tells all that nothing more comes and forgets them. */
     void end(String reason, boolean failure) {
-        List<Outgoing> speaking = publishers();
-        List<Incoming> listening = List.copyOf(subscriptions.values());
+        List<LocalPublisher> speaking = publishers();
+        List<LocalSubscription> listening = List.copyOf(subscriptions.values());
         publishers.clear();
         subscriptions.clear();
         speaking.forEach(publisher -> publisher.fail(reason));

@@ -77,7 +77,7 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void publisherFailed(LiveEffect.PublisherFailed effect) {
-        Outgoing publisher = applications.removePublisher(effect.stream());
+        LocalPublisher publisher = applications.removePublisher(effect.stream());
         if (publisher != null) {
             logs.discard(effect.stream());
             publisher.fail(effect.reason());

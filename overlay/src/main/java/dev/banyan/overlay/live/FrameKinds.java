@@ -30,11 +30,11 @@ final class FrameKinds {
     static final List<Departed.Cause> DEPARTED_CAUSES =
             List.of(Departed.Cause.STRUCK, Departed.Cause.GONE, Departed.Cause.DEMOTED);
 
-    /** State of a certificate: the member is under a parent. */
+    /** State of a membership record: the member is under a parent. */
     static final int ATTACHED = 0;
-    /** State of a certificate: the link of that number has ended. */
+    /** State of a membership record: the link of that number has ended. */
     static final int DETACHED = 1;
-    /** State of a certificate: the member will not come back. */
+    /** State of a membership record: the member will not come back. */
     static final int GONE = 2;
 
     private FrameKinds() {}

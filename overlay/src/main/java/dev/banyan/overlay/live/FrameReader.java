@@ -3,18 +3,18 @@ package dev.banyan.overlay.live;
 import static dev.banyan.overlay.live.LiveCodec.NODE_CHARS_MAX;
 import static dev.banyan.overlay.live.LiveCodec.OFFSET_MAX;
 
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
 import dev.banyan.overlay.live.core.Floor;
-import dev.banyan.overlay.live.core.Held;
-import dev.banyan.overlay.live.core.LiveCertificate;
+import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
-import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.LiveMembershipRecord;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicWish;
+import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class FrameReader {
 
     private static final int WISH_BYTES_MIN = 3;
     private static final int NODE_BYTES_MIN = 11;
-    private static final int CERTIFICATE_BYTES_MIN = NODE_BYTES_MIN + 2;
+    private static final int MEMBER_RECORD_BYTES_MIN = NODE_BYTES_MIN + 2;
     private static final int AUDIENCE_BYTES_MIN = 4;
     private static final int EXTENT_BYTES_MIN = 6;
     private static final int DEPARTED_BYTES_MIN = NODE_BYTES_MIN + 2;
@@ -54,7 +54,7 @@ final class FrameReader {
 
     private LiveFrame frame(int kind) throws LiveFormatException {
         return switch (kind) {
-            case FrameKinds.STREAM_TOLD -> streamTold();
+            case FrameKinds.STREAM_TOLD -> streamAnnounced();
             case FrameKinds.POSITIONS ->
                 new LiveFrame.Positions(list("number of positions", HELD_BYTES_MIN, this::held));
             case FrameKinds.GRANT -> grant();
@@ -66,7 +66,7 @@ final class FrameReader {
             case FrameKinds.FLOORS ->
                 new LiveFrame.Floors(term(), list("number of low watermarks", FLOOR_BYTES_MIN, this::floor));
             case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("awaited offset"));
-            case FrameKinds.STRUCK -> new LiveFrame.Struck(departedMembers());
+            case FrameKinds.STRUCK -> new LiveFrame.Evicted(departedMembers());
             case FrameKinds.ENDED -> new LiveFrame.Ended(stream(), position("end offset of a stream"), endCause());
             case FrameKinds.FORGET -> new LiveFrame.Forget(stream(), endCause());
             case FrameKinds.IGNORED -> new LiveFrame.Ignored(alias());
@@ -81,17 +81,17 @@ final class FrameReader {
         return in.oneOf("cause of a stream's end", FrameKinds.END_CAUSES);
     }
 
-    private LiveFrame streamTold() throws LiveFormatException {
+    private LiveFrame streamAnnounced() throws LiveFormatException {
         int alias = alias();
         StreamId stream = stream();
-        Position low = position("first position");
-        Position last = position("last position");
+        StreamPosition low = position("first position");
+        StreamPosition last = position("last position");
         long have = offsetOrNone("end of the log");
         if (have >= 0 && last.offset() > have) {
             throw new LiveFormatException(
                     "the last message ends at offset " + last.offset() + ", beyond the end of the log at " + have);
         }
-        return new LiveFrame.StreamTold(
+        return new LiveFrame.StreamAnnounced(
                 alias, stream, low, last, have, offset("low watermark"), in.flag("publisher location"));
     }
 
@@ -115,7 +115,7 @@ final class FrameReader {
         int height = (int) in.number("height", 0, LiveFrame.Report.HEIGHT_MAX);
         LiveFrame report = new LiveFrame.Report(
                 height,
-                list("number of membership records", CERTIFICATE_BYTES_MIN, this::certificate),
+                list("number of membership records", MEMBER_RECORD_BYTES_MIN, this::memberRecord),
                 list("number of topics", AUDIENCE_BYTES_MIN, this::audience),
                 list("number of extents", EXTENT_BYTES_MIN, this::extent),
                 departedMembers());
@@ -126,15 +126,15 @@ final class FrameReader {
         return list("number of departed members", DEPARTED_BYTES_MIN, this::departed);
     }
 
-    private Held held() throws LiveFormatException {
-        return new Held(alias(), position("first position"), offsetOrNone("end of the log"));
+    private HeldRange held() throws LiveFormatException {
+        return new HeldRange(alias(), position("first position"), offsetOrNone("end of the log"));
     }
 
-    private TopicWish wish() throws LiveFormatException {
-        return new TopicWish(topic(), in.flag("wish"));
+    private TopicInterest wish() throws LiveFormatException {
+        return new TopicInterest(topic(), in.flag("wish"));
     }
 
-    private LiveCertificate certificate() throws LiveFormatException {
+    private LiveMembershipRecord memberRecord() throws LiveFormatException {
         NodeId member = node();
         long number = in.number("number of the parent", 1, OFFSET_MAX);
         int state = in.u8("state of a membership record");
@@ -142,17 +142,17 @@ final class FrameReader {
             throw new LiveFormatException("the state of a membership record has the unknown value " + state);
         }
         Optional<NodeId> parent = state == FrameKinds.ATTACHED ? Optional.of(node()) : Optional.empty();
-        return new LiveCertificate(member, number, parent, state == FrameKinds.GONE);
+        return new LiveMembershipRecord(member, number, parent, state == FrameKinds.GONE);
     }
 
-    private Audience audience() throws LiveFormatException {
-        return new Audience(topic(), members(), in.flag("blocking subscriber"));
+    private SubscriberCount audience() throws LiveFormatException {
+        return new SubscriberCount(topic(), members(), in.flag("blocking subscriber"));
     }
 
     private Extent extent() throws LiveFormatException {
         int alias = alias();
         long least = offsetOrNone("lowest offset of an extent");
-        Position most = position("highest position of an extent");
+        StreamPosition most = position("highest position of an extent");
         boolean published = in.flag("publisher location");
         return new Extent(alias, least < 0 ? Extent.NOBODY : least, most, published, members());
     }
@@ -173,7 +173,7 @@ final class FrameReader {
     }
 
     private int members() throws LiveFormatException {
-        return (int) in.number("number of members", 0, Audience.MEMBERS_MAX);
+        return (int) in.number("number of members", 0, SubscriberCount.MEMBERS_MAX);
     }
 
     private int alias() throws LiveFormatException {
@@ -189,8 +189,8 @@ final class FrameReader {
         return in.number(what, 0, OFFSET_MAX + 1) - 1;
     }
 
-    private Position position(String what) throws LiveFormatException {
-        return new Position(in.number(what, 0, OFFSET_MAX), in.number(what, 0, OFFSET_MAX));
+    private StreamPosition position(String what) throws LiveFormatException {
+        return new StreamPosition(in.number(what, 0, OFFSET_MAX), in.number(what, 0, OFFSET_MAX));
     }
 
     private StreamId stream() throws LiveFormatException {

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.Extent;
-import dev.banyan.overlay.live.core.LiveCertificate;
 import dev.banyan.overlay.live.core.LiveFrame;
+import dev.banyan.overlay.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.live.core.SubscriberCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -29,8 +29,8 @@ final class FrameSplitter {
         if (frame instanceof LiveFrame.Interest interest) {
             return split(interest.wishes(), FrameWriter::wish, LiveFrame.Interest::new);
         }
-        if (frame instanceof LiveFrame.Struck struck) {
-            return split(struck.departed(), FrameWriter::departed, LiveFrame.Struck::new);
+        if (frame instanceof LiveFrame.Evicted struck) {
+            return split(struck.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
         }
         if (frame instanceof LiveFrame.Floors floors) {
             return split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));
@@ -59,7 +59,7 @@ final class FrameSplitter {
 
     private List<LiveFrame> split(LiveFrame.Report report) {
         ReportParts parts = new ReportParts(report.height());
-        report.certificates().forEach(parts::certificate);
+        report.memberRecords().forEach(parts::memberRecord);
         report.topics().forEach(parts::audience);
         report.extents().forEach(parts::extent);
         report.departed().forEach(parts::departed);
@@ -95,8 +95,8 @@ final class FrameSplitter {
         private final int height;
         private final Filling filling;
         private final List<LiveFrame> done = new ArrayList<>();
-        private final List<LiveCertificate> certificates = new ArrayList<>();
-        private final List<Audience> topics = new ArrayList<>();
+        private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        private final List<SubscriberCount> topics = new ArrayList<>();
         private final List<Extent> extents = new ArrayList<>();
         private final List<Departed> departed = new ArrayList<>();
 
@@ -105,11 +105,11 @@ final class FrameSplitter {
             this.filling = new Filling(new LiveFrame.Report(height, List.of(), List.of(), List.of(), List.of()));
         }
 
-        void certificate(LiveCertificate entry) {
-            add(entry, FrameWriter::certificate, certificates);
+        void memberRecord(LiveMembershipRecord entry) {
+            add(entry, FrameWriter::memberRecord, memberRecords);
         }
 
-        void audience(Audience entry) {
+        void audience(SubscriberCount entry) {
             add(entry, FrameWriter::audience, topics);
         }
 
@@ -129,8 +129,8 @@ final class FrameSplitter {
         }
 
         void next() {
-            done.add(new LiveFrame.Report(height, certificates, topics, extents, departed));
-            certificates.clear();
+            done.add(new LiveFrame.Report(height, memberRecords, topics, extents, departed));
+            memberRecords.clear();
             topics.clear();
             extents.clear();
             departed.clear();

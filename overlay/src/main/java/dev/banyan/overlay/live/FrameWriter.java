@@ -1,17 +1,17 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
 import dev.banyan.overlay.live.core.Floor;
-import dev.banyan.overlay.live.core.Held;
-import dev.banyan.overlay.live.core.LiveCertificate;
+import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
-import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.LiveMembershipRecord;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicWish;
+import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
         out.number(stream.number());
     }
 
-    private void position(Position position) {
+    private void position(StreamPosition position) {
         out.number(position.number());
         out.number(position.offset());
     }
@@ -57,29 +57,29 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
         entries.forEach(writer);
     }
 
-    void held(Held held) {
+    void held(HeldRange held) {
         out.number(held.alias());
         position(held.low());
         oneMore(held.have());
     }
 
-    void wish(TopicWish wish) {
+    void wish(TopicInterest wish) {
         out.text(wish.topic());
         flag(wish.wanted());
     }
 
-    void certificate(LiveCertificate certificate) {
-        node(certificate.node());
-        out.number(certificate.number());
-        if (certificate.parent().isPresent()) {
+    void memberRecord(LiveMembershipRecord memberRecord) {
+        node(memberRecord.node());
+        out.number(memberRecord.number());
+        if (memberRecord.parent().isPresent()) {
             out.u8(FrameKinds.ATTACHED);
-            node(certificate.parent().get());
+            node(memberRecord.parent().get());
         } else {
-            out.u8(certificate.gone() ? FrameKinds.GONE : FrameKinds.DETACHED);
+            out.u8(memberRecord.gone() ? FrameKinds.GONE : FrameKinds.DETACHED);
         }
     }
 
-    void audience(Audience audience) {
+    void audience(SubscriberCount audience) {
         out.text(audience.topic());
         out.number(audience.members());
         flag(audience.blocking());
@@ -113,7 +113,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
     }
 
     @Override
-    public void streamTold(LiveFrame.StreamTold frame) {
+    public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
         out.u8(FrameKinds.STREAM_TOLD);
         out.number(frame.alias());
         stream(frame.stream());
@@ -170,7 +170,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
         out.u8(FrameKinds.REPORT);
         flag(more);
         out.number(frame.height());
-        list(frame.certificates(), this::certificate);
+        list(frame.memberRecords(), this::memberRecord);
         list(frame.topics(), this::audience);
         list(frame.extents(), this::extent);
         list(frame.departed(), this::departed);
@@ -191,7 +191,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
     }
 
     @Override
-    public void struck(LiveFrame.Struck frame) {
+    public void struck(LiveFrame.Evicted frame) {
         out.u8(FrameKinds.STRUCK);
         list(frame.departed(), this::departed);
     }

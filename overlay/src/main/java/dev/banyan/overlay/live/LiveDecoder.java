@@ -1,10 +1,10 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.Extent;
-import dev.banyan.overlay.live.core.LiveCertificate;
 import dev.banyan.overlay.live.core.LiveFrame;
+import dev.banyan.overlay.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.live.core.SubscriberCount;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +50,8 @@ public final class LiveDecoder {
 
     /** What has come of a report so far. */
     private static final class Parts {
-        private final List<LiveCertificate> certificates = new ArrayList<>();
-        private final List<Audience> topics = new ArrayList<>();
+        private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        private final List<SubscriberCount> topics = new ArrayList<>();
         private final List<Extent> extents = new ArrayList<>();
         private final List<Departed> departed = new ArrayList<>();
         private long bytes;
@@ -62,14 +62,14 @@ public final class LiveDecoder {
                 throw new LiveFormatException("a report has at least " + bytes + " bytes; at most "
                         + LiveCodec.REPORT_BYTES_MAX + " are allowed");
             }
-            certificates.addAll(part.certificates());
+            memberRecords.addAll(part.memberRecords());
             topics.addAll(part.topics());
             extents.addAll(part.extents());
             departed.addAll(part.departed());
         }
 
         LiveFrame whole(int height) {
-            return new LiveFrame.Report(height, certificates, topics, extents, departed);
+            return new LiveFrame.Report(height, memberRecords, topics, extents, departed);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ final class LiveLogs {
         final MessageScan scan;
         boolean complained;
 
-        Log(StreamLog bytes, Position at) {
+        Log(StreamLog bytes, StreamPosition at) {
             this.bytes = bytes;
             this.scan = new MessageScan(bytes, at);
         }
@@ -42,7 +42,7 @@ final class LiveLogs {
     }
 
     /** A log begins, perhaps in place of another. */
-    void begin(StreamId stream, Position at) {
+    void begin(StreamId stream, StreamPosition at) {
         discard(stream);
         logs.put(stream, new Log(new StreamLog(allocator, at.offset()), at));
     }

@@ -11,10 +11,10 @@ import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.live.core.LiveUse;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
@@ -105,14 +105,14 @@ public final class LiveShell implements LiveStreams {
     public OutgoingStream publish(String topic, PublisherListener listener) {
         StreamId stream =
                 new StreamId(topic, wiring.self(), wiring.publisherNumbers().getAsInt());
-        Outgoing publisher = new Outgoing(this, stream, listener);
+        LocalPublisher publisher = new LocalPublisher(this, stream, listener);
         Runnable open = () -> {
             if (closed || leaving) {
                 publisher.fail(closeReason);
                 return;
             }
             applications.add(stream, publisher);
-            logs.begin(stream, Position.START);
+            logs.begin(stream, StreamPosition.START);
             tell((core, now) -> core.publisherOpened(now, stream));
         };
         if (!later(open)) {
@@ -125,7 +125,7 @@ public final class LiveShell implements LiveStreams {
     public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
         StreamId.checkedTopic(topic);
         long number = subscriptionNumbers.incrementAndGet();
-        Incoming subscription = new Incoming(this, number, listener);
+        LocalSubscription subscription = new LocalSubscription(this, number, listener);
         Runnable open = () -> {
             if (closed) {
                 listener.closed(closeReason, true);
@@ -283,7 +283,7 @@ public final class LiveShell implements LiveStreams {
     }
 
     private void lookAtPublishers() {
-        if (leaving && !closed && applications.publishers().stream().noneMatch(Outgoing::isWaiting)) {
+        if (leaving && !closed && applications.publishers().stream().noneMatch(LocalPublisher::isWaiting)) {
             wiring.owner().publishersClosed();
         }
     }
@@ -291,7 +291,7 @@ public final class LiveShell implements LiveStreams {
     /** The time for that is over, or that for what they said to reach all. */
     public void failWaitingPublishers() {
         applications.publishers().stream()
-                .filter(Outgoing::isWaiting)
+                .filter(LocalPublisher::isWaiting)
                 .forEach(publisher -> publisher.fail("this node has left the group"));
     }
 
@@ -345,7 +345,7 @@ public final class LiveShell implements LiveStreams {
     void published(StreamId stream, long bytes) {
         if (!closed) {
             MessageScan scan = logs.scan(stream);
-            Position last = scan.last();
+            StreamPosition last = scan.last();
             long nextEnd = scan.nextEnd();
             streams().appended((core, now) -> core.published(now, stream, bytes, last, nextEnd));
             runSoon();
@@ -355,7 +355,7 @@ public final class LiveShell implements LiveStreams {
     /** The log has got what was received. */
     void appended(StreamId stream) {
         MessageScan scan = logs.scan(stream);
-        Position last = scan.last();
+        StreamPosition last = scan.last();
         long nextEnd = scan.nextEnd();
         streams().appended((core, now) -> core.appended(now, stream, last, nextEnd));
     }

@@ -1,26 +1,26 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.StreamPosition;
 
 /** Finds where the messages in a log end, as bytes come in. */
 final class MessageScan {
     private final StreamLog log;
-    private Position last;
-    private long nextEnd = Position.UNKNOWN;
+    private StreamPosition last;
+    private long nextEnd = StreamPosition.UNKNOWN;
     private boolean corrupt;
 
     /** Begins at a boundary, which is where the log ends. */
-    MessageScan(StreamLog log, Position boundary) {
+    MessageScan(StreamLog log, StreamPosition boundary) {
         this.log = log;
         this.last = boundary;
     }
 
     /** The last boundary in the log. */
-    Position last() {
+    StreamPosition last() {
         return last;
     }
 
-    /** Where the message after that ends; {@link Position#UNKNOWN} while its length is not there. */
+    /** Where the message after that ends; {@link StreamPosition#UNKNOWN} while its length is not there. */
     long nextEnd() {
         return nextEnd;
     }
@@ -36,7 +36,7 @@ final class MessageScan {
         long offset = last.offset();
         long next = nextEnd;
         while (!corrupt) {
-            if (next == Position.UNKNOWN) {
+            if (next == StreamPosition.UNKNOWN) {
                 if (offset + Integer.BYTES > log.end()) {
                     break;
                 }
@@ -52,10 +52,10 @@ final class MessageScan {
             }
             number++;
             offset = next;
-            next = Position.UNKNOWN;
+            next = StreamPosition.UNKNOWN;
         }
         if (number != last.number()) {
-            last = new Position(number, offset);
+            last = new StreamPosition(number, offset);
         }
         nextEnd = next;
     }

@@ -2,8 +2,8 @@ package dev.banyan.overlay.live;
 
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 
@@ -19,7 +19,7 @@ public interface SubscriberListener {
      * @param fromNumber first message wanted: those before it are to be skipped unseen; if {@code at} lies beyond it, those between are
      *     missing; {@link dev.banyan.overlay.live.core.LiveEffect.StreamStarted#GO_ON}: the one after the last that was delivered
      */
-    void started(StreamId stream, Position at, long fromNumber);
+    void started(StreamId stream, StreamPosition at, long fromNumber);
 
     /**
      * The next bytes of a stream; they may begin and end within a message.
@@ -29,7 +29,7 @@ public interface SubscriberListener {
     void delivered(StreamId stream, ByteBuf bytes);
 
     /** Messages up to {@code resume} that were not delivered whole will not be; what follows begins there. */
-    void gap(StreamId stream, Position resume, GapReason reason);
+    void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
     /** Nothing more of the stream will come, unless it is started again. */
     void ended(StreamId stream, EndCause cause);

@@ -140,7 +140,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
 
-    private record Knocked(String address, boolean open) implements Command {}
+    private record PortChecked(String address, boolean open) implements Command {}
 
     private record Removed() implements Command {}
 
@@ -155,7 +155,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      */
     public record Wiring(MembershipCore core, Consumer<MembershipEffect> host, LongSupplier nanoClock) {}
 
-    /** Name of the actor below the guardian, by which others hail it. */
+    /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
 
     /** The longest name of a host, a colon and a port. */
@@ -207,7 +207,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return newReceiveBuilder()
                 .onMessage(Changed.class, this::onChanged)
                 .onMessage(Removed.class, m -> run(wiring.core().removed(now())))
-                .onMessage(Knocked.class, m -> run(wiring.core().knocked(now(), m.address(), m.open())))
+                .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(Look.class, this::onLook)
@@ -250,11 +250,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onHailed(Hailed hailed) {
-        hailed.replyTo()
+    private Behavior<Command> onHailed(Hailed probed) {
+        probed.replyTo()
                 .tell(new HailAnswered(
                         address(), nobody(), Optional.of(greeting()), Optional.of(System.currentTimeMillis())));
-        return met(hailed.address(), hailed.greeting());
+        return met(probed.address(), probed.greeting());
     }
 
     private Behavior<Command> met(String address, Optional<Greeting> greeting) {
@@ -359,7 +359,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         @Override
         public void join(MembershipEffect.Join effect) {
             // Not by JoinSeedNodes, which compares configurations at each attempt and drops a late welcome:
-            // a seed that a hundred nodes ask never gets done. The hail has compared versions already.
+            // a seed that a hundred nodes ask never gets done. The probe has compared versions already.
             cluster.manager().tell(new Join(addressOf(effect.address())));
         }
 
@@ -383,7 +383,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void stepOut(MembershipEffect.StepOut effect) {
+        public void downSelf(MembershipEffect.DownSelf effect) {
             cluster.manager().tell(new Down(cluster.selfMember().address()));
         }
 
@@ -408,7 +408,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void hail(MembershipEffect.Hail effect) {
+        public void probe(MembershipEffect.Probe effect) {
             say(effect.addresses(), new Hailed(getContext().getSelf(), address(), nobody(), Optional.of(greeting())));
         }
 
@@ -426,9 +426,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void knock(MembershipEffect.Knock effect) {
+        public void checkPorts(MembershipEffect.CheckPorts effect) {
             for (String address : effect.addresses()) {
-                later(() -> new Knocked(address, ControlPort.isOpen(address)));
+                later(() -> new PortChecked(address, ControlPort.isOpen(address)));
             }
         }
 

@@ -33,7 +33,7 @@ public final class SeedCheck {
 
     private static final Duration HAIL_EVERY = Duration.ofMillis(250);
 
-    /** After this many unanswered hails the certificates are checked. */
+    /** After this many unanswered probes the certificates are checked. */
     private static final int PROBE_TURN = 4;
 
     /** What became of it. */
@@ -140,13 +140,13 @@ public final class SeedCheck {
             return Seen.of(place, Outcome.UNFIT, obstacle.get());
         }
         ClusterSize nobody = new ClusterSize(0, self);
-        Membership.Hailed hail = new Membership.Hailed(
+        Membership.Hailed probe = new Membership.Hailed(
                 ear, self, nobody, Optional.of(new Membership.Greeting(WireVersions.OWN, nobody)));
         ActorRef<Membership.Command> there = ActorRefResolver.get(system.system())
                 .resolveActorRef("pekko://" + system.system().name() + "@" + place + "/user/" + Membership.ACTOR_NAME);
         long turns = PATIENCE.dividedBy(HAIL_EVERY);
         for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
-            there.tell(hail);
+            there.tell(probe);
             Optional<String> distrust =
                     turn == PROBE_TURN ? tls.flatMap(handshake -> distrustAt(place, handshake)) : Optional.empty();
             distrust.ifPresent(why -> answers.putIfAbsent(place, Seen.of(place, Outcome.DISTRUSTED, why)));

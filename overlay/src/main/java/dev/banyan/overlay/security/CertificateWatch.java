@@ -27,9 +27,9 @@ public final class CertificateWatch {
     private Section security;
     private SecuritySettings.Files files;
     /** Of the files as they were when they were last read. */
-    private FileMarks read;
+    private FileStamps read;
     /** Of the files at the last look. */
-    private FileMarks seen;
+    private FileStamps seen;
 
     private @Nullable Instant warned;
     private volatile Optional<String> obstacle = Optional.empty();
@@ -51,7 +51,7 @@ public final class CertificateWatch {
 
     /** Uses files that have changed once they rest from one look to the next: people copy one after the other. */
     public synchronized void look() {
-        FileMarks now = FileMarks.of(files);
+        FileStamps now = FileStamps.of(files);
         if (!now.equals(read) && now.equals(seen)) {
             try {
                 use(security);
@@ -77,9 +77,9 @@ public final class CertificateWatch {
     public synchronized void use(Section settings) {
         SecuritySettings parsed = SecuritySettings.from(settings);
         SecuritySettings.Files named = parsed.credentials().orElseThrow();
-        FileMarks marks = FileMarks.of(named);
+        FileStamps marks = FileStamps.of(named);
         try {
-            tls.replace(ProvenTls.of(settings, parsed, named, node));
+            tls.replace(VerifiedTls.of(settings, parsed, named, node));
         } catch (ConfigException e) {
             if (named.equals(files)) {
                 read = marks; // so that one fault is told once

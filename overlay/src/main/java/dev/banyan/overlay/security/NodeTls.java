@@ -32,10 +32,10 @@ public final class NodeTls implements AutoCloseable {
 
     // The lock is held for no longer than a connection takes to begin: native contexts must not be given back
     // meanwhile.
-    private ProvenTls present;
+    private VerifiedTls present;
     private boolean closed;
 
-    private NodeTls(ProvenTls first) {
+    private NodeTls(VerifiedTls first) {
         this.present = first;
     }
 
@@ -49,12 +49,12 @@ public final class NodeTls implements AutoCloseable {
      */
     public static Optional<NodeTls> of(Section security, String node) {
         SecuritySettings settings = SecuritySettings.from(security);
-        return settings.credentials().map(files -> new NodeTls(ProvenTls.of(security, settings, files, node)));
+        return settings.credentials().map(files -> new NodeTls(VerifiedTls.of(security, settings, files, node)));
     }
 
     /** From now on connections begin with these credentials. */
-    void replace(ProvenTls next) {
-        ProvenTls former;
+    void replace(VerifiedTls next) {
+        VerifiedTls former;
         synchronized (this) {
             former = closed ? next : present;
             present = closed ? present : next;
@@ -93,12 +93,12 @@ public final class NodeTls implements AutoCloseable {
         return TrustProbe.distrust(((JdkSslContext) present().control().dialling()).context(), socket);
     }
 
-    private synchronized ProvenTls present() {
+    private synchronized VerifiedTls present() {
         return present;
     }
 
     /** Of the files of the present credentials before they were read. */
-    FileMarks marks() {
+    FileStamps marks() {
         return present().marks();
     }
 

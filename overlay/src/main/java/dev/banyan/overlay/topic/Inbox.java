@@ -3,8 +3,8 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.live.SubscriberListener;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +103,7 @@ final class Inbox implements SubscriberListener {
     }
 
     @Override
-    public void started(StreamId stream, Position at, long fromNumber) {
+    public void started(StreamId stream, StreamPosition at, long fromNumber) {
         tell(reception -> reception.started(stream, at, fromNumber));
     }
 
@@ -113,7 +113,7 @@ final class Inbox implements SubscriberListener {
     }
 
     @Override
-    public void gap(StreamId stream, Position resume, GapReason reason) {
+    public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
         tell(reception -> reception.gap(stream, resume, reason));
     }
 

@@ -37,7 +37,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PublisherRecipients receivers;
     private final Duration timeout;
     private final Executor callbacks;
-    private final Audience audience;
+    private final SubscriberWaiters audience;
 
     private final Outbox outbox;
     private final ReceiptLine receipts = new ReceiptLine();
@@ -60,8 +60,8 @@ final class LivePublisher<T> implements Publisher<T> {
         this.receivers = new PublisherRecipients(
                 options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
-        this.callbacks = new InOrder(wiring.runtime().callbacks());
-        this.audience = new Audience(wiring.topic(), wiring.runtime().timer(), callbacks);
+        this.callbacks = new SerialExecutor(wiring.runtime().callbacks());
+        this.audience = new SubscriberWaiters(wiring.topic(), wiring.runtime().timer(), callbacks);
         this.outbox = new Outbox(
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
         synchronized (lock) {
@@ -166,7 +166,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private OutgoingMessage encode(T value, Headers headers) {
-        return OutgoingMessage.of(wiring, codec, value, Address.add(headers, receivers.now()));
+        return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, receivers.now()));
     }
 
     /**

@@ -36,7 +36,7 @@ final class MessageReader {
     private static final ByteBuffer EMPTY = ByteBuffer.wrap(NO_BYTES);
     private static final int FIRST_PIECE_BYTES = 4096;
 
-    private final Unfinished unfinished;
+    private final PartialMessages unfinished;
     private final byte[] cutHeader = new byte[MessageFormat.HEADER_BYTES];
     private int cutHeaderBytes;
 
@@ -61,7 +61,7 @@ final class MessageReader {
     private long micros;
     private ByteBuffer bodyView = EMPTY;
 
-    MessageReader(Unfinished unfinished) {
+    MessageReader(PartialMessages unfinished) {
         this.unfinished = unfinished;
     }
 

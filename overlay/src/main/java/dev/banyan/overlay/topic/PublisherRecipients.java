@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The entries of the {@link Address} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
+ * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
  * because older nodes deliver a message that matches any one entry. Any thread.
  */
 final class PublisherRecipients {

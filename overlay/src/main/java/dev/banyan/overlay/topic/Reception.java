@@ -8,8 +8,8 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ final class Reception<T> {
     private final TopicCodec<T> codec;
     private final Addressees addressees;
     private final Predicate<OverlayException> goesOn;
-    private final Unfinished unfinished;
+    private final PartialMessages unfinished;
     private final int lostLimit;
     private final Map<StreamId, Reading> readings = new HashMap<>();
     /** Those that ended because their node was lost, and may come back; oldest first. */
@@ -65,7 +65,7 @@ final class Reception<T> {
         this.codec = codec;
         this.addressees = addressees;
         this.goesOn = goesOn;
-        this.unfinished = new Unfinished(settings.unfinishedLimitBytes());
+        this.unfinished = new PartialMessages(settings.unfinishedLimitBytes());
         this.lostLimit = settings.lostLimit();
     }
 
@@ -127,7 +127,7 @@ final class Reception<T> {
         ByteBuffer body = reader.body();
         try {
             Headers headers = reader.hasHeaders()
-                    ? Address.open(HeaderBlock.decode(body), addressees).orElse(null)
+                    ? RecipientHeader.open(HeaderBlock.decode(body), addressees).orElse(null)
                     : Headers.NONE;
             if (headers == null) {
                 return null;
@@ -168,7 +168,7 @@ final class Reception<T> {
         return lastInstant;
     }
 
-    void started(StreamId stream, Position at, long fromNumber) {
+    void started(StreamId stream, StreamPosition at, long fromNumber) {
         Reading known = readings.get(stream);
         Reading reading = known == null ? new Reading(stream, new MessageReader(unfinished)) : known;
         readings.put(stream, reading);
@@ -191,7 +191,7 @@ final class Reception<T> {
         current = reading;
     }
 
-    void gap(StreamId stream, Position resume, GapReason reason) {
+    void gap(StreamId stream, StreamPosition resume, GapReason reason) {
         Reading reading = readings.get(stream);
         if (reading != null) {
             goOn(
@@ -202,7 +202,7 @@ final class Reception<T> {
         }
     }
 
-    private void goOn(Reading reading, Position at, long wantedFrom, Delivery.Gap.Reason reason) {
+    private void goOn(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
         if (at.number() >= wantedFrom) {
             told.add(new Delivery.Gap<>(reading.publisher, wantedFrom, at.number(), reason));
         }

@@ -18,7 +18,7 @@ class TreeFramesTest {
     @Test
     void doesNotEncodeWhatIsLongerThanAFrameMayBe() {
         AttachMessage.Assignment line = new AttachMessage.Assignment(SELF, PEER, Optional.empty());
-        assertThat(frames.encode(new AttachMessage.RescuePlan(Collections.nCopies(64 * 1024, line)), 4))
+        assertThat(frames.encode(new AttachMessage.FailoverPlan(Collections.nCopies(64 * 1024, line)), 4))
                 .isEmpty();
     }
 

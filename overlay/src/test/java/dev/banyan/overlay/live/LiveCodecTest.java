@@ -9,11 +9,11 @@ import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
 import dev.banyan.overlay.live.core.Floor;
-import dev.banyan.overlay.live.core.Held;
+import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.RootTerm;
-import dev.banyan.overlay.live.core.TopicWish;
+import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.TopicInterest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ class LiveCodecTest {
     @Test
     void whatIsSaidAllTheTimeIsShort() {
         assertThat(LiveFrameSize.of(new LiveFrame.Grant(1, 1L << 29, 1L << 29))).isEqualTo(10);
-        assertThat(LiveFrameSize.of(new LiveFrame.Positions(List.of(new Held(1, new Position(1, 1), 1L << 29)))))
+        assertThat(LiveFrameSize.of(
+                        new LiveFrame.Positions(List.of(new HeldRange(1, new StreamPosition(1, 1), 1L << 29)))))
                 .isEqualTo(9);
     }
 
@@ -72,15 +73,15 @@ class LiveCodecTest {
 
     @Test
     void listsOfIndependentChangesAreCutIntoSeveralFrames() throws LiveFormatException {
-        List<Held> held = numbers(i -> new Held(i, new Position(i, i), i));
-        List<Held> heldBack = new ArrayList<>();
+        List<HeldRange> held = numbers(i -> new HeldRange(i, new StreamPosition(i, i), i));
+        List<HeldRange> heldBack = new ArrayList<>();
         for (LiveFrame frame : cut(new LiveFrame.Positions(held))) {
             heldBack.addAll(((LiveFrame.Positions) frame).held());
         }
         assertThat(heldBack).isEqualTo(held);
 
-        List<TopicWish> wishes = numbers(i -> new TopicWish("topic " + i, i % 2 == 0));
-        List<TopicWish> wishesBack = new ArrayList<>();
+        List<TopicInterest> wishes = numbers(i -> new TopicInterest("topic " + i, i % 2 == 0));
+        List<TopicInterest> wishesBack = new ArrayList<>();
         for (LiveFrame frame : cut(new LiveFrame.Interest(wishes))) {
             wishesBack.addAll(((LiveFrame.Interest) frame).wishes());
         }
@@ -98,8 +99,8 @@ class LiveCodecTest {
         List<Departed> departed = numbers(i -> new Departed(
                 LiveFrameSamples.LONG_NODE, Optional.of(LiveFrameSamples.LONG_STREAM), Departed.Cause.DEMOTED));
         List<Departed> departedBack = new ArrayList<>();
-        for (LiveFrame frame : cut(new LiveFrame.Struck(departed))) {
-            departedBack.addAll(((LiveFrame.Struck) frame).departed());
+        for (LiveFrame frame : cut(new LiveFrame.Evicted(departed))) {
+            departedBack.addAll(((LiveFrame.Evicted) frame).departed());
         }
         assertThat(departedBack).isEqualTo(departed);
     }
@@ -152,7 +153,7 @@ class LiveCodecTest {
                 new Departed(
                         LiveFrameSamples.LONG_NODE, Optional.of(LiveFrameSamples.LONG_STREAM), Departed.Cause.GONE));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec.encode(new LiveFrame.Struck(departed), VERSION))
+                .isThrownBy(() -> codec.encode(new LiveFrame.Evicted(departed), VERSION))
                 .withMessageContaining("banyan.live.roster-limit");
     }
 
@@ -219,7 +220,7 @@ class LiveCodecTest {
     @Test
     void unknownCausesAreRefused() {
         ByteBuf ended = codec.encode(
-                        new LiveFrame.Ended(LiveFrameSamples.STREAM, Position.START, EndCause.LOST), VERSION)
+                        new LiveFrame.Ended(LiveFrameSamples.STREAM, StreamPosition.START, EndCause.LOST), VERSION)
                 .get(0);
         ended.setByte(ended.writerIndex() - 1, 2);
         assertRefused(ended, "the cause of a stream's end has the unknown value 2");
@@ -229,8 +230,14 @@ class LiveCodecTest {
     void aLogDoesNotEndBeforeItsLastMessage() {
         assertRefused(
                 codec.encode(
-                                new LiveFrame.StreamTold(
-                                        1, LiveFrameSamples.STREAM, Position.START, new Position(1, 8), 7, 0, false),
+                                new LiveFrame.StreamAnnounced(
+                                        1,
+                                        LiveFrameSamples.STREAM,
+                                        StreamPosition.START,
+                                        new StreamPosition(1, 8),
+                                        7,
+                                        0,
+                                        false),
                                 VERSION)
                         .get(0),
                 "the last message ends at offset 8, beyond the end of the log at 7");
@@ -245,7 +252,7 @@ class LiveCodecTest {
                                 0,
                                 List.of(),
                                 List.of(),
-                                List.of(new Extent(1, Long.MAX_VALUE - 1, Position.START, false, 0)),
+                                List.of(new Extent(1, Long.MAX_VALUE - 1, StreamPosition.START, false, 0)),
                                 List.of()),
                         VERSION));
     }

@@ -1,17 +1,17 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
 import dev.banyan.overlay.live.core.Floor;
-import dev.banyan.overlay.live.core.Held;
-import dev.banyan.overlay.live.core.LiveCertificate;
+import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
-import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.LiveMembershipRecord;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicWish;
+import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBufAllocator;
@@ -34,36 +34,38 @@ final class LiveFrameSamples {
     static final StreamId LONG_STREAM = new StreamId("\uD83C\uDF33".repeat(100), LONG_NODE, Integer.MAX_VALUE);
 
     private static final long MOST = LiveCodec.OFFSET_MAX;
-    private static final Position FAR = new Position(MOST, MOST);
+    private static final StreamPosition FAR = new StreamPosition(MOST, MOST);
 
     private LiveFrameSamples() {}
 
     /** At least one of every kind. */
     static List<LiveFrame> all() {
         List<LiveFrame> all = new ArrayList<>(List.of(
-                new LiveFrame.StreamTold(1, STREAM, Position.START, Position.START, -1, 0, false),
-                new LiveFrame.StreamTold(Integer.MAX_VALUE, LONG_STREAM, FAR, FAR, MOST, MOST, true),
-                new LiveFrame.StreamTold(9, STREAM, new Position(3, 70_000), new Position(2, 50), 60_000, 63, true),
+                new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, -1, 0, false),
+                new LiveFrame.StreamAnnounced(Integer.MAX_VALUE, LONG_STREAM, FAR, FAR, MOST, MOST, true),
+                new LiveFrame.StreamAnnounced(
+                        9, STREAM, new StreamPosition(3, 70_000), new StreamPosition(2, 50), 60_000, 63, true),
                 new LiveFrame.Positions(List.of()),
-                new LiveFrame.Positions(
-                        List.of(new Held(1, Position.START, -1), new Held(Integer.MAX_VALUE, FAR, MOST))),
+                new LiveFrame.Positions(List.of(
+                        new HeldRange(1, StreamPosition.START, -1), new HeldRange(Integer.MAX_VALUE, FAR, MOST))),
                 new LiveFrame.Grant(64, 16_383, 1 << 30),
                 new LiveFrame.Grant(Integer.MAX_VALUE, MOST, MOST),
                 new LiveFrame.GrantAhead(64, 16_383, 1 << 30),
                 new LiveFrame.GrantAhead(Integer.MAX_VALUE, MOST, MOST),
                 new LiveFrame.Revoke(63),
-                new LiveFrame.Interest(List.of(new TopicWish("a", true), new TopicWish(LONG_STREAM.topic(), false))),
+                new LiveFrame.Interest(
+                        List.of(new TopicInterest("a", true), new TopicInterest(LONG_STREAM.topic(), false))),
                 new LiveFrame.TopicSynced("some topic"),
                 new LiveFrame.Report(0, List.of(), List.of(), List.of(), List.of()),
                 report(),
                 new LiveFrame.Floors(new RootTerm(NODE, 1), List.of()),
                 new LiveFrame.Floors(
                         new RootTerm(LONG_NODE, MOST),
-                        List.of(new Floor(1, 0, false, 0), new Floor(2, MOST, true, Audience.MEMBERS_MAX))),
-                new LiveFrame.Struck(List.of(new Departed(NODE, Optional.empty(), Departed.Cause.STRUCK))),
+                        List.of(new Floor(1, 0, false, 0), new Floor(2, MOST, true, SubscriberCount.MEMBERS_MAX))),
+                new LiveFrame.Evicted(List.of(new Departed(NODE, Optional.empty(), Departed.Cause.STRUCK))),
                 new LiveFrame.Awaited(1, MOST)));
         for (EndCause cause : EndCause.values()) {
-            all.add(new LiveFrame.Ended(STREAM, Position.START, cause));
+            all.add(new LiveFrame.Ended(STREAM, StreamPosition.START, cause));
             all.add(new LiveFrame.Ended(LONG_STREAM, FAR, cause));
             all.add(new LiveFrame.Forget(STREAM, cause));
         }
@@ -85,30 +87,33 @@ final class LiveFrameSamples {
         return new LiveFrame.Report(
                 LiveFrame.Report.HEIGHT_MAX,
                 List.of(
-                        new LiveCertificate(NODE, 1, Optional.of(LONG_NODE), false),
-                        new LiveCertificate(LONG_NODE, MOST, Optional.empty(), true),
-                        new LiveCertificate(SHORT_NODE, 2, Optional.empty(), false)),
-                List.of(new Audience("news", 0, false), new Audience(LONG_STREAM.topic(), Audience.MEMBERS_MAX, true)),
+                        new LiveMembershipRecord(NODE, 1, Optional.of(LONG_NODE), false),
+                        new LiveMembershipRecord(LONG_NODE, MOST, Optional.empty(), true),
+                        new LiveMembershipRecord(SHORT_NODE, 2, Optional.empty(), false)),
                 List.of(
-                        new Extent(1, Extent.NOBODY, Position.START, false, 0),
+                        new SubscriberCount("news", 0, false),
+                        new SubscriberCount(LONG_STREAM.topic(), SubscriberCount.MEMBERS_MAX, true)),
+                List.of(
+                        new Extent(1, Extent.NOBODY, StreamPosition.START, false, 0),
                         new Extent(2, 0, FAR, true, 3),
-                        new Extent(Integer.MAX_VALUE, MOST, new Position(1, 0), false, Audience.MEMBERS_MAX)),
+                        new Extent(
+                                Integer.MAX_VALUE, MOST, new StreamPosition(1, 0), false, SubscriberCount.MEMBERS_MAX)),
                 departed);
     }
 
     /** A report of so many members, with as many streams, topics and departed ones. */
     static LiveFrame.Report largeReport(int entries) {
-        List<LiveCertificate> certificates = new ArrayList<>();
-        List<Audience> topics = new ArrayList<>();
+        List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        List<SubscriberCount> topics = new ArrayList<>();
         List<Extent> extents = new ArrayList<>();
         List<Departed> departed = new ArrayList<>();
         for (int i = 1; i <= entries; i++) {
-            certificates.add(new LiveCertificate(node(i), i, Optional.of(node(i / 4)), false));
-            topics.add(new Audience("topic " + i, i, i % 2 == 0));
-            extents.add(new Extent(i, i, new Position(i, 1000L * i), i == 1, 0));
+            memberRecords.add(new LiveMembershipRecord(node(i), i, Optional.of(node(i / 4)), false));
+            topics.add(new SubscriberCount("topic " + i, i, i % 2 == 0));
+            extents.add(new Extent(i, i, new StreamPosition(i, 1000L * i), i == 1, 0));
             departed.add(new Departed(node(i), Optional.empty(), Departed.Cause.GONE));
         }
-        return new LiveFrame.Report(7, certificates, topics, extents, departed);
+        return new LiveFrame.Report(7, memberRecords, topics, extents, departed);
     }
 
     private static NodeId node(int index) {

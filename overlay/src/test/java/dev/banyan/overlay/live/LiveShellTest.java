@@ -12,17 +12,17 @@ import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
-import dev.banyan.overlay.live.core.Audience;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.LiveCore;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveSettings;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.SubscriberCount;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -267,7 +267,7 @@ class LiveShellTest {
         }
 
         @Override
-        public void started(StreamId of, Position at, long fromNumber) {}
+        public void started(StreamId of, StreamPosition at, long fromNumber) {}
 
         @Override
         public void delivered(StreamId of, ByteBuf bytes) {
@@ -277,7 +277,7 @@ class LiveShellTest {
         }
 
         @Override
-        public void gap(StreamId of, Position resume, GapReason reason) {
+        public void gap(StreamId of, StreamPosition resume, GapReason reason) {
             closed = "a gap";
         }
 
@@ -381,7 +381,8 @@ class LiveShellTest {
         becomeRoot();
         OutgoingStream publisher = shell.publish("topic", new Writer());
         open(LinkRole.CHILD);
-        takenAfter(new LiveFrame.Report(0, List.of(), List.of(new Audience("topic", 1, false)), List.of(), List.of()));
+        takenAfter(new LiveFrame.Report(
+                0, List.of(), List.of(new SubscriberCount("topic", 1, false)), List.of(), List.of()));
         publisher.write(Unpooled.wrappedBuffer(message));
         onLoop(() -> true); // behind what the publisher has handed over
 

@@ -3,7 +3,7 @@ package dev.banyan.overlay.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.live.core.Position;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -106,7 +106,7 @@ class StreamLogTest {
     @Test
     void boundariesAreFoundWhereverTheStreamIsCut() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, Position.START);
+        MessageScan scan = new MessageScan(log, StreamPosition.START);
         byte[] stream = new byte[3 * MessageFormat.HEADER_BYTES + 30];
         stream[3] = 10;
         stream[MessageFormat.HEADER_BYTES + 10 + 3] = 20;
@@ -114,7 +114,7 @@ class StreamLogTest {
         StringBuilder seen = new StringBuilder();
         for (int i = 0; i < stream.length; i++) {
             log.append(buffer(stream, i, 1));
-            Position before = scan.last();
+            StreamPosition before = scan.last();
             scan.advance();
             if (!scan.last().equals(before)) {
                 seen.append(i + 1).append(": ").append(scan.last()).append("; ");
@@ -129,10 +129,10 @@ class StreamLogTest {
     @Test
     void theEndOfAMessageIsKnownAsSoonAsItsLengthIs() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, Position.START);
+        MessageScan scan = new MessageScan(log, StreamPosition.START);
         log.append(ALLOCATOR.directBuffer().writeShort(0));
         scan.advance();
-        assertThat(scan.nextEnd()).isEqualTo(Position.UNKNOWN);
+        assertThat(scan.nextEnd()).isEqualTo(StreamPosition.UNKNOWN);
 
         log.append(ALLOCATOR.directBuffer().writeShort(1000));
         scan.advance();
@@ -144,7 +144,7 @@ class StreamLogTest {
     @Test
     void anAbsurdLengthIsNoBoundary() {
         StreamLog log = new StreamLog(ALLOCATOR, 0);
-        MessageScan scan = new MessageScan(log, Position.START);
+        MessageScan scan = new MessageScan(log, StreamPosition.START);
         log.append(ALLOCATOR
                 .directBuffer()
                 .writeInt(MessageFormat.BODY_BYTES_MAX + 1)
@@ -153,7 +153,7 @@ class StreamLogTest {
         scan.advance();
 
         assertThat(scan.isCorrupt()).isTrue();
-        assertThat(scan.last()).isEqualTo(Position.START);
+        assertThat(scan.last()).isEqualTo(StreamPosition.START);
         log.discard();
     }
 }

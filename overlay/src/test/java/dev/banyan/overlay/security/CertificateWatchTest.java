@@ -50,9 +50,10 @@ class CertificateWatchTest {
     }
 
     private boolean isTakenBy(NodeTls other) {
-        return Rehearsal.failure(tls.accepting(ByteBufAllocator.DEFAULT), other.dialling(ByteBufAllocator.DEFAULT))
+        return TlsSelfTest.failure(tls.accepting(ByteBufAllocator.DEFAULT), other.dialling(ByteBufAllocator.DEFAULT))
                         == null
-                && Rehearsal.failure(other.accepting(ByteBufAllocator.DEFAULT), tls.dialling(ByteBufAllocator.DEFAULT))
+                && TlsSelfTest.failure(
+                                other.accepting(ByteBufAllocator.DEFAULT), tls.dialling(ByteBufAllocator.DEFAULT))
                         == null;
     }
 

@@ -10,10 +10,10 @@ import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveStats;
 import dev.banyan.overlay.live.core.LiveUse;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -241,7 +241,7 @@ final class FakeStreams implements LiveStreams {
                 }
                 Integer known = read.putIfAbsent(from.id, 0);
                 if (known == null) {
-                    listener.started(from.id, Position.START, 1);
+                    listener.started(from.id, StreamPosition.START, 1);
                 }
                 int at = read.get(from.id);
                 int most = (int) Math.min(from.written - at, granted - delivered);

@@ -9,8 +9,8 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
@@ -134,7 +134,7 @@ class ListenerSubscriptionTest {
         topic(TopicCodec.json(Integer.class)).listen(SubscribeOptions.latest(), this::note);
         StreamId stream = new StreamId("news", FakeStreams.NODE, 4);
         FakeStreams.FakeIncoming incoming = streams.incoming.get(0);
-        incoming.listener.started(stream, Position.START, 1);
+        incoming.listener.started(stream, StreamPosition.START, 1);
         incoming.listener.delivered(
                 stream,
                 Unpooled.wrappedBuffer(

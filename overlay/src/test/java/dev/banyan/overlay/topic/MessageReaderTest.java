@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MessageReaderTest {
     private static final long LIMIT = 10_000;
 
-    private final Unfinished unfinished = new Unfinished(LIMIT);
+    private final PartialMessages unfinished = new PartialMessages(LIMIT);
     private final MessageReader reader = new MessageReader(unfinished);
     private final List<String> found = new ArrayList<>();
 

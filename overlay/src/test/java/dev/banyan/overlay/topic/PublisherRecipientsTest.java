@@ -46,7 +46,7 @@ class PublisherRecipientsTest implements Addressees {
         PublisherRecipients recipients = publisher("role=web");
         labels.clear();
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(Address.open(Address.add(Headers.NONE, recipients.now()), OnlyMember.A))
+        assertThat(RecipientHeader.open(RecipientHeader.add(Headers.NONE, recipients.now()), OnlyMember.A))
                 .isEmpty();
     }
 }

@@ -11,8 +11,8 @@ import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -47,7 +47,7 @@ class ReceptionTest {
     }
 
     private List<String> started(long number, long fromNumber) {
-        reception.started(STREAM, new Position(number, number * 100), fromNumber);
+        reception.started(STREAM, new StreamPosition(number, number * 100), fromNumber);
         return read();
     }
 
@@ -102,7 +102,7 @@ class ReceptionTest {
         started(0, 1);
         assertThat(delivered(Frames.message("one"), half(Frames.message("two"))))
                 .containsExactly("1=one");
-        reception.gap(STREAM, new Position(5, 900), GapReason.SLOW);
+        reception.gap(STREAM, new StreamPosition(5, 900), GapReason.SLOW);
         assertThat(read()).containsExactly("2..5 SLOW");
         assertThat(delivered(Frames.message("six"))).containsExactly("6=six");
         assertThat(reception.unfinishedBytes()).isZero();
@@ -111,9 +111,9 @@ class ReceptionTest {
     @Test
     void aGapBeforeTheFirstWantedIsNone() {
         started(0, 10);
-        reception.gap(STREAM, new Position(5, 900), GapReason.RELEASED);
+        reception.gap(STREAM, new StreamPosition(5, 900), GapReason.RELEASED);
         assertThat(read()).isEmpty();
-        reception.gap(STREAM, new Position(12, 1900), GapReason.RELEASED);
+        reception.gap(STREAM, new StreamPosition(12, 1900), GapReason.RELEASED);
         assertThat(read()).containsExactly("10..12 RELEASED");
     }
 
@@ -138,7 +138,7 @@ class ReceptionTest {
 
     private static byte[] messageFor(String text, String... receivers) {
         return Frames.message(
-                Address.add(Headers.of("k", "v"), List.of(receivers)), text.getBytes(StandardCharsets.UTF_8));
+                RecipientHeader.add(Headers.of("k", "v"), List.of(receivers)), text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
@@ -172,13 +172,13 @@ class ReceptionTest {
                 failure -> false);
         for (int number = 1; number <= 3; number++) {
             StreamId stream = new StreamId("news", STREAM.publisher(), number);
-            forgetful.started(stream, new Position(10, 1000), GO_ON);
+            forgetful.started(stream, new StreamPosition(10, 1000), GO_ON);
             forgetful.ended(stream, EndCause.LOST);
             assertThat(forgetful.next()).isInstanceOf(Delivery.PublisherEnded.class);
         }
-        forgetful.started(new StreamId("news", STREAM.publisher(), 3), new Position(12, 1200), GO_ON);
+        forgetful.started(new StreamId("news", STREAM.publisher(), 3), new StreamPosition(12, 1200), GO_ON);
         assertThat(forgetful.next()).isInstanceOf(Delivery.Gap.class);
-        forgetful.started(new StreamId("news", STREAM.publisher(), 1), new Position(12, 1200), GO_ON);
+        forgetful.started(new StreamId("news", STREAM.publisher(), 1), new StreamPosition(12, 1200), GO_ON);
         assertThat(forgetful.next()).isNull();
     }
 
@@ -216,7 +216,7 @@ class ReceptionTest {
         ByteBuf bytes = comes(Frames.message("one"), Frames.message("two"));
         assertThat(reception.next()).isNotNull();
         StreamId other = new StreamId("news", STREAM.publisher(), 9);
-        reception.started(other, new Position(0, 0), 1);
+        reception.started(other, new StreamPosition(0, 0), 1);
         ByteBuf ofAnother = Unpooled.wrappedBuffer(Frames.message("three"));
         reception.delivered(other, ofAnother);
         reception.close();
@@ -242,7 +242,7 @@ class ReceptionTest {
                 OnlyMember.A,
                 failure -> false);
         byte[] message = Frames.message(Headers.NONE, new byte[100_000]);
-        small.started(STREAM, Position.START, 1);
+        small.started(STREAM, StreamPosition.START, 1);
         Delivery<byte[]> last = null;
         for (int at = 0; at < message.length; at += 8192) {
             small.delivered(

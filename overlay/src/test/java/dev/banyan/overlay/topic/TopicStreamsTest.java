@@ -14,9 +14,9 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.core.Position;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -403,7 +403,7 @@ class TopicStreamsTest {
                 topic(TopicCodec.json(Integer.class)).subscribe().runWith(Sink.ignore(), system);
         FakeStreams.FakeIncoming incoming = subscription();
         StreamId stream = new StreamId("news", FakeStreams.NODE, 4);
-        incoming.listener.started(stream, Position.START, 1);
+        incoming.listener.started(stream, StreamPosition.START, 1);
         incoming.listener.delivered(
                 stream, Unpooled.wrappedBuffer(Frames.together(Frames.message("1"), Frames.message("no number"))));
         assertThat(failure(done))
@@ -421,7 +421,7 @@ class TopicStreamsTest {
                 .runWith(Sink.seq(), system);
         FakeStreams.FakeIncoming incoming = subscription();
         StreamId stream = new StreamId("news", FakeStreams.NODE, 4);
-        incoming.listener.started(stream, Position.START, 1);
+        incoming.listener.started(stream, StreamPosition.START, 1);
         incoming.listener.delivered(
                 stream,
                 Unpooled.wrappedBuffer(

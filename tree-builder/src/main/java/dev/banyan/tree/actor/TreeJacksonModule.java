@@ -2,14 +2,14 @@ package dev.banyan.tree.actor;
 
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import dev.banyan.tree.attach.AttachMessage;
-import dev.banyan.tree.attach.Certificate;
 import dev.banyan.tree.attach.ChildHint;
+import dev.banyan.tree.attach.MembershipRecord;
 import dev.banyan.tree.attach.Position;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.member.MemberMessage;
 import dev.banyan.tree.narada.MeshMessage;
+import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.nice.NiceMessage;
-import dev.banyan.tree.nice.Roster;
 import dev.banyan.tree.planned.PlanMessage;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
@@ -33,11 +33,11 @@ public final class TreeJacksonModule extends RecordModule {
             new NamedType(AttachMessage.RootProbe.class, "A.RootProbe"),
             new NamedType(AttachMessage.RootReply.class, "A.RootReply"),
             new NamedType(AttachMessage.Abdicated.class, "A.Abdicated"),
-            new NamedType(AttachMessage.Beacon.class, "A.Beacon"),
-            new NamedType(AttachMessage.Lineage.class, "A.Lineage"),
+            new NamedType(AttachMessage.RootHeartbeat.class, "A.Beacon"),
+            new NamedType(AttachMessage.AncestorPath.class, "A.Lineage"),
             new NamedType(AttachMessage.Adrift.class, "A.Adrift"),
             new NamedType(AttachMessage.Report.class, "A.Report"),
-            new NamedType(AttachMessage.RescuePlan.class, "A.RescuePlan"),
+            new NamedType(AttachMessage.FailoverPlan.class, "A.RescuePlan"),
             new NamedType(AttachMessage.MoveRequested.class, "A.MoveRequested"),
             new NamedType(AttachMessage.VacateRequested.class, "A.VacateRequested"),
             new NamedType(AttachMessage.Leaving.class, "A.Leaving"),
@@ -78,11 +78,11 @@ public final class TreeJacksonModule extends RecordModule {
             Rank.class,
             Position.class,
             Coordinate.class,
-            Certificate.class,
+            MembershipRecord.class,
             ChildHint.class,
             AttachMessage.Assignment.class,
             NiceMessage.Pulse.class,
-            Roster.class,
+            ClusterRoster.class,
             MeshMessage.Route.class,
             MeshMessage.Gone.class,
             TreeMail.class);

@@ -113,12 +113,14 @@ final class Admission {
      */
     private boolean isPlannedOrphan(NodeId from, AttachRequest request) {
         long bound = place.beaconTimeoutNanos() + context.settings.orphanGrace().toNanos();
-        return request.urgency() == Urgency.ORPHAN && place.beaconAge() <= bound && parts.rescue.isPlannedUnderMe(from);
+        return request.urgency() == Urgency.ORPHAN
+                && place.beaconAge() <= bound
+                && parts.failover.isPlannedUnderMe(from);
     }
 
     /**
      * Gives the asker the place of its parent, if that is a child which this node does not hear: to wait until its link is given up would
-     * leave the place that the rescue plan counts on taken. If it lives, it looks for another parent itself.
+     * leave the place that the failover plan counts on taken. If it lives, it looks for another parent itself.
      *
      * @return whether the asker has its answer
      */

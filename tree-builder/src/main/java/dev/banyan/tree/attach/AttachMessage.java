@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * What attachment machines say to each other. Up to {@link Abdicated} over the control channel between any two members,
- * from {@link Beacon} on over the tree link between neighbours.
+ * from {@link RootHeartbeat} on over the tree link between neighbours.
  */
 public sealed interface AttachMessage extends TreeMessage {
     /** Dispatches on the kind of message. */
@@ -33,7 +33,7 @@ public sealed interface AttachMessage extends TreeMessage {
     }
 
     /**
-     * One line of a rescue plan.
+     * One line of a failover plan.
      *
      * @param dataAddress where the target accepts links; empty if the planner does not know
      */
@@ -210,7 +210,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** The root leaves; the receiver is its heir and takes over at once. */
+    /** The root leaves; the receiver is its successor and takes over at once. */
     record Abdicated(long sequence) implements AttachMessage {
         @Override
         public int wireBytes() {
@@ -223,12 +223,12 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** The root lives; passed down the tree by every hop. Small because it is frequent; the rest is in the lineage.
+    /** The root lives; passed down the tree by every hop. Small because it is frequent; the rest is in the ancestor path.
      *
      * @param delayNanos delay from the root to the sender
      * @param heldNanos how long it was kept on its way, by a hop that tells a new child of the last one it heard; not negative
      */
-    record Beacon(long number, long delayNanos, long heldNanos) implements AttachMessage {
+    record RootHeartbeat(long number, long delayNanos, long heldNanos) implements AttachMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("A.Beacon")
@@ -247,8 +247,8 @@ public sealed interface AttachMessage extends TreeMessage {
      *
      * @param path from the root to the sender, both included
      */
-    record Lineage(Member root, Optional<Member> heir, List<NodeId> path) implements AttachMessage {
-        public Lineage {
+    record AncestorPath(Member root, Optional<Member> successor, List<NodeId> path) implements AttachMessage {
+        public AncestorPath {
             path = List.copyOf(path);
         }
 
@@ -256,13 +256,13 @@ public sealed interface AttachMessage extends TreeMessage {
         public int wireBytes() {
             return WireBytes.message("A.Lineage")
                     + root.wireBytes()
-                    + WireBytes.of(heir, Member::wireBytes)
+                    + WireBytes.of(successor, Member::wireBytes)
                     + WireBytes.of(path);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.lineage(this);
+            visitor.ancestorPath(this);
         }
     }
 
@@ -291,16 +291,16 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param slots of the sender
      * @param coordinate of the sender
      */
-    record Report(List<Certificate> certificates, int slots, int freeSlots, Coordinate coordinate)
+    record Report(List<MembershipRecord> memberRecords, int slots, int freeSlots, Coordinate coordinate)
             implements AttachMessage {
         public Report {
-            certificates = List.copyOf(certificates);
+            memberRecords = List.copyOf(memberRecords);
         }
 
         @Override
         public int wireBytes() {
             return WireBytes.message("A.Report")
-                    + WireBytes.of(certificates, Certificate::wireBytes)
+                    + WireBytes.of(memberRecords, MembershipRecord::wireBytes)
                     + WireBytes.of(slots)
                     + WireBytes.of(freeSlots)
                     + coordinate.wireBytes();
@@ -313,8 +313,8 @@ public sealed interface AttachMessage extends TreeMessage {
     }
 
     /** Where each child of the sender goes if the sender is lost: parents before their children. */
-    record RescuePlan(List<Assignment> assignments) implements AttachMessage {
-        public RescuePlan {
+    record FailoverPlan(List<Assignment> assignments) implements AttachMessage {
+        public FailoverPlan {
             assignments = List.copyOf(assignments);
         }
 
@@ -325,7 +325,7 @@ public sealed interface AttachMessage extends TreeMessage {
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.rescuePlan(this);
+            visitor.failoverPlan(this);
         }
     }
 
@@ -358,7 +358,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** The sender leaves the group; its children move now, as the rescue plan says. */
+    /** The sender leaves the group; its children move now, as the failover plan says. */
     record Leaving(boolean root) implements AttachMessage {
         @Override
         public int wireBytes() {
@@ -406,15 +406,15 @@ public sealed interface AttachMessage extends TreeMessage {
 
         void abdicated(Abdicated message);
 
-        void beacon(Beacon message);
+        void beacon(RootHeartbeat message);
 
-        void lineage(Lineage message);
+        void ancestorPath(AncestorPath message);
 
         void adrift(Adrift message);
 
         void report(Report message);
 
-        void rescuePlan(RescuePlan message);
+        void failoverPlan(FailoverPlan message);
 
         void moveRequested(MoveRequested message);
 

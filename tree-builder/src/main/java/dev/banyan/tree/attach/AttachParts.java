@@ -12,7 +12,7 @@ final class AttachParts {
     final AttachContext context;
     final Place place;
     final Children children;
-    final Roster roster;
+    final SubtreeMembers roster;
     final MoveMargin margin;
     final ParentCost cost;
     final Vivaldi vivaldi;
@@ -20,7 +20,7 @@ final class AttachParts {
     final Prospects prospects;
     final Takeover takeover;
     final Probes probes;
-    final RescueDuty rescue;
+    final FailoverDuty failover;
     final RootDuty rootDuty;
     final Reports reports;
 
@@ -36,14 +36,14 @@ final class AttachParts {
         context = new AttachContext(self, settings, random);
         place = new Place(context);
         children = new Children(context);
-        roster = new Roster(context, place);
+        roster = new SubtreeMembers(context, place);
         margin = new MoveMargin(settings);
         cost = new ParentCost(settings);
         vivaldi = new Vivaldi(settings.coordinate(), random);
         table = new CandidateTable(context, margin, vivaldi);
         prospects = new Prospects(context, table, cost, vivaldi);
         probes = new Probes(context, table, vivaldi);
-        rescue = new RescueDuty(context, place, children);
+        failover = new FailoverDuty(context, place, children);
         rootDuty = new RootDuty(context, place, children, roster);
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));

@@ -38,7 +38,7 @@ import java.time.Duration;
  * @param reportInterval least time between two reports to the parent
  * @param rootPollInterval between two looks for another root
  * @param leaveTimeout most time a graceful leave waits for the children to move
- * @param certificateLimit certificates in one report
+ * @param memberRecordLimit membership records in one report
  * @param pathLimit longest path from the root; a longer one is refused as a fault
  * @param rosterLimit most members a node keeps account of
  * @param coordinate how network coordinates are learnt
@@ -72,7 +72,7 @@ public record AttachSettings(
         Duration reportInterval,
         Duration rootPollInterval,
         Duration leaveTimeout,
-        int certificateLimit,
+        int memberRecordLimit,
         int pathLimit,
         int rosterLimit,
         CoordinateSettings coordinate) {

@@ -110,8 +110,8 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** The best member of the tree after the root, which takes over when the root dies. */
-    public Optional<Member> heir() {
-        return Optional.ofNullable(parts.place.heir());
+    public Optional<Member> successor() {
+        return Optional.ofNullable(parts.place.successor());
     }
 
     /** Whether the last beacon is fresh, or this node is the root. */
@@ -128,7 +128,7 @@ public final class Attachment implements TreeProtocol {
      * @param parentDelayNanos delay from the root to the parent
      * @return whether that is news for those below: this node did not hear the stream before, or its delay has changed
      */
-    public boolean hear(BeaconStream stream, NodeId from, long parentDelayNanos) {
+    public boolean hear(RootHeartbeatStream stream, NodeId from, long parentDelayNanos) {
         boolean news = !parts.departure.hasLeft()
                 && !missesBeacon()
                 && parts.place.hasParent(from)
@@ -146,7 +146,7 @@ public final class Attachment implements TreeProtocol {
     }
 
     /** Where this node hears beacons; null if they come as inputs, or none do. */
-    public @Nullable BeaconStream stream() {
+    public @Nullable RootHeartbeatStream stream() {
         return parts.place.stream();
     }
 
@@ -218,8 +218,8 @@ public final class Attachment implements TreeProtocol {
         return parts.roster.size();
     }
 
-    /** Certificates refused because the roster was at its bound. */
-    public long refusedCertificates() {
+    /** Membership records refused because the roster was at its bound. */
+    public long refusedMemberRecords() {
         return parts.roster.refusedCount();
     }
 

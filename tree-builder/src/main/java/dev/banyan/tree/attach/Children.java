@@ -176,7 +176,7 @@ final class Children {
     }
 
     /** The children as hints for a redirected node, nearest first. */
-    List<ChildHint> hints(Roster roster) {
+    List<ChildHint> hints(SubtreeMembers roster) {
         List<ChildHint> hints = new ArrayList<>();
         for (Child child : children.values()) {
             hints.add(new ChildHint(

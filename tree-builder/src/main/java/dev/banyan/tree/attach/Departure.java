@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 
-/** The graceful end: the heir takes over at once, the children move first, and only then the links close. */
+/** The graceful end: the successor takes over at once, the children move first, and only then the links close. */
 final class Departure {
     private final AttachParts parts;
     private final AttachContext context;
@@ -36,9 +36,9 @@ final class Departure {
         }
         leaving = true;
         deadlineNanos = context.now() + context.settings.leaveTimeout().toNanos();
-        Member heir = parts.place.heir();
-        if (parts.place.isRoot() && heir != null) {
-            context.send(heir.id(), new AttachMessage.Abdicated(1));
+        Member successor = parts.place.successor();
+        if (parts.place.isRoot() && successor != null) {
+            context.send(successor.id(), new AttachMessage.Abdicated(1));
         }
         parts.rootDuty.passOn(new AttachMessage.Leaving(parts.place.isRoot()));
     }

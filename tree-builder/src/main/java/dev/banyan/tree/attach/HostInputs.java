@@ -126,11 +126,11 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         context.tell(new TreeEvent.ChildAttached(peer));
         parts.roster.apply(
                 peer,
-                new Certificate(
+                new MembershipRecord(
                         reservation.member(), reservation.attachNumber(), Optional.of(context.id()), false, false));
         parts.rootDuty.greet(peer);
-        parts.rescue.refresh();
-        parts.rescue.sendTo(peer);
+        parts.failover.refresh();
+        parts.failover.sendTo(peer);
         Child displaced = reservation.displaces().map(parts.children::get).orElse(null);
         if (displaced != null) {
             parts.improvement.askToMove(displaced, peer);

@@ -49,7 +49,7 @@ final class ParentSearch {
 
     /** What the search asks of the machine around it. */
     interface Surroundings {
-        /** Where a node that the parent's rescue plan names accepts links; empty for others. */
+        /** Where a node that the parent's failover plan names accepts links; empty for others. */
         Optional<String> plannedAddress(NodeId node);
 
         /** Peers worth a probe, best first. */

@@ -114,7 +114,7 @@ final class PeerMessages implements AttachMessage.Visitor {
     }
 
     @Override
-    public void beacon(AttachMessage.Beacon message) {
+    public void beacon(AttachMessage.RootHeartbeat message) {
         if (parts.place.hasParent(from) && parts.place.beacon(message)) {
             boolean missedIt = parts.search
                     .goal()
@@ -124,12 +124,12 @@ final class PeerMessages implements AttachMessage.Visitor {
                 parts.changes.recovered("the root heartbeat has resumed");
             }
             parts.rootDuty.passOn(
-                    new AttachMessage.Beacon(message.number(), parts.place.delayNanos(), message.heldNanos()));
+                    new AttachMessage.RootHeartbeat(message.number(), parts.place.delayNanos(), message.heldNanos()));
         }
     }
 
     @Override
-    public void lineage(AttachMessage.Lineage message) {
+    public void ancestorPath(AttachMessage.AncestorPath message) {
         if (!parts.place.hasParent(from)) {
             return;
         }
@@ -141,11 +141,11 @@ final class PeerMessages implements AttachMessage.Visitor {
             return;
         }
         Optional<NodeId> before = Optional.ofNullable(parts.place.root()).map(Member::id);
-        parts.place.lineage(message);
+        parts.place.ancestorPath(message);
         if (!before.equals(Optional.of(message.root().id()))) {
             context.tell(new TreeEvent.RootChanged(message.root().id()));
         }
-        parts.rootDuty.passOnLineage();
+        parts.rootDuty.passOnAncestorPath();
         if (context.self.rank().isBetterThan(message.root().rank())) {
             parts.claims.heardOf(message.root(), from);
         }
@@ -171,19 +171,19 @@ final class PeerMessages implements AttachMessage.Visitor {
         }
         child.coordinate = message.coordinate();
         child.freeSlots = Math.max(0, Math.min(message.freeSlots(), child.member.slots()));
-        for (Certificate certificate : message.certificates()) {
-            if (certificate.member().id().equals(from)) {
-                child.attachNumber = Math.max(child.attachNumber, certificate.attachNumber());
+        for (MembershipRecord memberRecord : message.memberRecords()) {
+            if (memberRecord.member().id().equals(from)) {
+                child.attachNumber = Math.max(child.attachNumber, memberRecord.attachNumber());
             }
         }
-        parts.roster.apply(from, message.certificates());
-        parts.rescue.refresh();
+        parts.roster.apply(from, message.memberRecords());
+        parts.failover.refresh();
     }
 
     @Override
-    public void rescuePlan(AttachMessage.RescuePlan message) {
+    public void failoverPlan(AttachMessage.FailoverPlan message) {
         if (parts.place.hasParent(from) && message.assignments().size() <= ASSIGNMENTS_MAX) {
-            parts.rescue.received(message.assignments());
+            parts.failover.received(message.assignments());
         }
     }
 

@@ -22,7 +22,7 @@ final class Place {
     private boolean renewed;
 
     private @Nullable Member root;
-    private @Nullable Member heir;
+    private @Nullable Member successor;
     private List<NodeId> pathToParent = List.of();
     private long parentDelayNanos;
     private @Nullable Coordinate parentCoordinate;
@@ -32,7 +32,7 @@ final class Place {
     private long adriftAtNanos;
     private long adriftNanos;
     /** Where beacons are heard while a host carries them; what it says goes before the own number and time. */
-    private @Nullable BeaconStream stream;
+    private @Nullable RootHeartbeatStream stream;
     /** Beacons that seemed lost, though the root was there. */
     private final FalseAlarms falseAlarms = new FalseAlarms();
 
@@ -67,8 +67,8 @@ final class Place {
     }
 
     @Nullable
-    Member heir() {
-        return heir;
+    Member successor() {
+        return successor;
     }
 
     boolean isRoot() {
@@ -80,8 +80,8 @@ final class Place {
         return !isRoot() || other.rank().isBetterThan(context.self.rank());
     }
 
-    boolean isHeir() {
-        return heir != null && heir.id().equals(context.id());
+    boolean isSuccessor() {
+        return successor != null && successor.id().equals(context.id());
     }
 
     long attachNumber() {
@@ -172,7 +172,7 @@ final class Place {
     void becomeRoot() {
         leaveStream();
         root = context.self;
-        heir = null;
+        successor = null;
         parent = null;
         parentLeaving = false;
         pathToParent = List.of();
@@ -182,7 +182,7 @@ final class Place {
     }
 
     /**
-     * Takes a parent whose link has just opened; its lineage and beacon follow on the link. A new parent does not make this node
+     * Takes a parent whose link has just opened; its ancestor path and beacon follow on the link. A new parent does not make this node
      * attached: if it did, members of a tree without a root would keep each other attached for ever by moving about.
      */
     void follow(NodeId newParent, String dataAddress, long rttNanos, Position position) {
@@ -238,7 +238,7 @@ final class Place {
     }
 
     /** Returns whether the beacon is new. */
-    boolean beacon(AttachMessage.Beacon beacon) {
+    boolean beacon(AttachMessage.RootHeartbeat beacon) {
         if (beacon.number() <= beaconNumber() || beacon.delayNanos() < 0 || beacon.heldNanos() < 0) {
             return false;
         }
@@ -254,7 +254,7 @@ final class Place {
     }
 
     /** Hears beacons there from now on, if the last one there is news or was; returns whether anything has changed by that. */
-    boolean hear(BeaconStream of, long newParentDelayNanos) {
+    boolean hear(RootHeartbeatStream of, long newParentDelayNanos) {
         if (stream != of && of.number() <= beaconNumber()) {
             return false;
         }
@@ -274,18 +274,18 @@ final class Place {
     }
 
     @Nullable
-    BeaconStream stream() {
+    RootHeartbeatStream stream() {
         return stream;
     }
 
-    void lineage(AttachMessage.Lineage lineage) {
-        followRoot(lineage.root());
-        heir = lineage.heir().orElse(null);
-        pathToParent = lineage.path();
+    void ancestorPath(AttachMessage.AncestorPath ancestorPath) {
+        followRoot(ancestorPath.root());
+        successor = ancestorPath.successor().orElse(null);
+        pathToParent = ancestorPath.path();
     }
 
-    void heir(@Nullable Member newHeir) {
-        heir = newHeir;
+    void successor(@Nullable Member newSuccessor) {
+        successor = newSuccessor;
     }
 
     void adrift(long searchingNanos) {

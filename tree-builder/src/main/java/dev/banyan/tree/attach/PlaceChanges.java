@@ -69,7 +69,7 @@ final class PlaceChanges {
         }
     }
 
-    /** The way over the parent is lost: looks for another, first where the rescue plan says. */
+    /** The way over the parent is lost: looks for another, first where the failover plan says. */
     void orphaned(NodeId parent, Cause cause, String detail, boolean gone) {
         nextAdriftNanos = context.now();
         lostIsGone = gone;
@@ -81,7 +81,7 @@ final class PlaceChanges {
         lostParent = parent;
         context.tell(new TreeEvent.Orphaned(parent, cause, detail));
         if (!parts.departure.isLeaving()) {
-            parts.search.begin(Goal.persistent(cause, Urgency.ORPHAN), parts.rescue.targets());
+            parts.search.begin(Goal.persistent(cause, Urgency.ORPHAN), parts.failover.targets());
         }
     }
 
@@ -89,7 +89,7 @@ final class PlaceChanges {
     void parentLeaves() {
         place.parentLeaves();
         if (!parts.search.isPersistent()) {
-            parts.search.begin(Goal.persistent(Cause.PARENT_LEFT, Urgency.ORPHAN), parts.rescue.targets());
+            parts.search.begin(Goal.persistent(Cause.PARENT_LEFT, Urgency.ORPHAN), parts.failover.targets());
         }
     }
 
@@ -127,7 +127,7 @@ final class PlaceChanges {
         if (!newRoot.equals(oldRoot)) {
             newRoot.ifPresent(r -> context.tell(new TreeEvent.RootChanged(r)));
         }
-        parts.rescue.refresh();
+        parts.failover.refresh();
     }
 
     /** @param other the root that this node ranks above, if that is why */
@@ -140,12 +140,12 @@ final class PlaceChanges {
         parts.roster.dropNews();
         tellParentChanged(old, Optional.empty(), cause, 0, Optional.of(new PlaceReason(basis, other)));
         context.tell(new TreeEvent.RootChanged(context.id()));
-        parts.rootDuty.passOnLineage();
+        parts.rootDuty.passOnAncestorPath();
         parts.rootDuty.start();
         if (oldRoot != null && !oldRoot.id().equals(context.id())) {
             parts.rootDuty.present(oldRoot.id());
         }
-        parts.rescue.refresh();
+        parts.failover.refresh();
     }
 
     private @Nullable NodeId leaveParent(String reason) {
@@ -179,9 +179,10 @@ final class PlaceChanges {
             return;
         }
         context.tell(new TreeEvent.ChildDetached(child, reason));
-        parts.roster.apply(child, new Certificate(removed.member, removed.attachNumber, Optional.empty(), gone, left));
+        parts.roster.apply(
+                child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
         parts.rootDuty.pollSoon();
         parts.handover.childGone(child);
-        parts.rescue.refresh();
+        parts.failover.refresh();
     }
 }

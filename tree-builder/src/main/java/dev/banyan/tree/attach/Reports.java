@@ -15,14 +15,14 @@ final class Reports {
     private final AttachContext context;
     private final Place place;
     private final Children children;
-    private final Roster roster;
+    private final SubtreeMembers roster;
     private final Vivaldi vivaldi;
     private long nextReportNanos;
     private int toldFreeSlots = NEVER_TOLD;
     private @Nullable Coordinate toldCoordinate;
     private boolean coordinateDue;
 
-    Reports(AttachContext context, Place place, Children children, Roster roster, Vivaldi vivaldi) {
+    Reports(AttachContext context, Place place, Children children, SubtreeMembers roster, Vivaldi vivaldi) {
         this.context = context;
         this.place = place;
         this.children = children;
@@ -51,14 +51,14 @@ final class Reports {
         toldCoordinate = vivaldi.coordinate();
         coordinateDue = false;
         nextReportNanos = context.now() + context.settings.reportInterval().toNanos();
-        List<Certificate> news = new ArrayList<>();
+        List<MembershipRecord> news = new ArrayList<>();
         if (place.isRenewed()) {
             place.told();
             // Whoever hears of a new number expects all below this node to be named again.
             roster.reportAllAnew();
-            news.add(new Certificate(context.self, place.attachNumber(), Optional.of(parent), false, false));
+            news.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }
-        news.addAll(roster.takeNews(context.settings.certificateLimit() - news.size()));
+        news.addAll(roster.takeNews(context.settings.memberRecordLimit() - news.size()));
         context.sendOnLink(parent, new AttachMessage.Report(news, context.self.slots(), toldFreeSlots, toldCoordinate));
     }
 

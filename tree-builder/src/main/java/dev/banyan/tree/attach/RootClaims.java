@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may be root: the heir when the root is lost, the better of two roots, and the oldest member that answers when there is
- * neither root nor heir.
+ * Who may be root: the successor when the root is lost, the better of two roots, and the oldest member that answers when there is
+ * neither root nor successor.
  */
 final class RootClaims {
     private final AttachParts parts;
@@ -31,13 +31,13 @@ final class RootClaims {
         return decisionNanos;
     }
 
-    /** The root is lost to somebody; this node, if it is the heir, takes over: at once if it is dead, else unless it answers. */
+    /** The root is lost to somebody; this node, if it is the successor, takes over: at once if it is dead, else unless it answers. */
     void rootLost(boolean rootIsGone) {
         Member root = place.root();
         if (rootIsGone && root != null) {
             deadRoot = root.id();
         }
-        if (!place.isHeir()) {
+        if (!place.isSuccessor()) {
             return;
         }
         if (rootIsGone) {
@@ -59,7 +59,7 @@ final class RootClaims {
         }
     }
 
-    /** Somebody answered a probe; if it is the root, its heir has nothing to claim. */
+    /** Somebody answered a probe; if it is the root, its successor has nothing to claim. */
     void answered(NodeId from) {
         Member root = place.root();
         if (root != null && from.equals(root.id()) && !place.isRoot()) {
@@ -74,7 +74,7 @@ final class RootClaims {
     void tick() {
         if (context.now() >= decisionNanos) {
             withdraw();
-            if (place.isHeir()) {
+            if (place.isSuccessor()) {
                 inherit(Cause.BEACON_LOST);
             }
         }
@@ -82,7 +82,7 @@ final class RootClaims {
 
     void abdicated(NodeId from) {
         Member root = place.root();
-        if (root != null && from.equals(root.id()) && place.isHeir() && !parts.departure.isLeaving()) {
+        if (root != null && from.equals(root.id()) && place.isSuccessor() && !parts.departure.isLeaving()) {
             inherit(Cause.PARENT_LEFT);
         }
     }

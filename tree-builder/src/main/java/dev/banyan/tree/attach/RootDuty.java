@@ -9,21 +9,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the root does, and what every node does to pass it on: the beacon and the lineage go down the tree; the root names its
- * heir and looks for other roots, so that two trees do not live side by side for long.
+ * What the root does, and what every node does to pass it on: the beacon and the ancestor path go down the tree; the root names its
+ * successor and looks for other roots, so that two trees do not live side by side for long.
  */
 final class RootDuty {
     private final AttachContext context;
     private final Place place;
     private final Children children;
-    private final Roster roster;
+    private final SubtreeMembers roster;
     private long nextBeaconNanos = Long.MAX_VALUE;
     private long nextPollNanos = Long.MAX_VALUE;
     private long number;
     private int pollTurn;
     private List<NodeId> contacts = List.of();
 
-    RootDuty(AttachContext context, Place place, Children children, Roster roster) {
+    RootDuty(AttachContext context, Place place, Children children, SubtreeMembers roster) {
         this.context = context;
         this.place = place;
         this.children = children;
@@ -69,8 +69,8 @@ final class RootDuty {
         }
         if (context.now() >= nextBeaconNanos) {
             nextBeaconNanos = context.now() + context.settings.beaconInterval().toNanos();
-            refreshHeir();
-            passOn(new AttachMessage.Beacon(++number, 0, 0));
+            refreshSuccessor();
+            passOn(new AttachMessage.RootHeartbeat(++number, 0, 0));
         }
         if (context.now() >= nextPollNanos) {
             nextPollNanos = context.now()
@@ -92,35 +92,37 @@ final class RootDuty {
     /** Tells a new child all that the others were told before. */
     void greet(NodeId child) {
         if (place.root() != null) {
-            context.sendOnLink(child, lineage(place.root()));
+            context.sendOnLink(child, ancestorPath(place.root()));
         }
         if (place.isAttached()) {
             long current = place.isRoot() ? number : place.beaconNumber();
             long held = place.isRoot() ? 0 : place.beaconAge();
-            context.sendOnLink(child, new AttachMessage.Beacon(Math.max(0, current), place.delayNanos(), held));
+            context.sendOnLink(child, new AttachMessage.RootHeartbeat(Math.max(0, current), place.delayNanos(), held));
         }
     }
 
-    void passOnLineage() {
+    void passOnAncestorPath() {
         Member root = place.root();
         if (root != null) {
-            passOn(lineage(root));
+            passOn(ancestorPath(root));
         }
     }
 
-    private AttachMessage.Lineage lineage(Member root) {
+    private AttachMessage.AncestorPath ancestorPath(Member root) {
         List<NodeId> path = new ArrayList<>(place.pathToParent());
         path.add(context.id());
-        return new AttachMessage.Lineage(root, Optional.ofNullable(place.heir()), path);
+        return new AttachMessage.AncestorPath(root, Optional.ofNullable(place.successor()), path);
     }
 
-    private void refreshHeir() {
+    private void refreshSuccessor() {
         @Nullable Member best = roster.best().orElse(null);
-        @Nullable Member heir = place.heir();
-        boolean same = best == null ? heir == null : heir != null && best.id().equals(heir.id());
+        @Nullable Member successor = place.successor();
+        boolean same = best == null
+                ? successor == null
+                : successor != null && best.id().equals(successor.id());
         if (!same) {
-            place.heir(best);
-            passOnLineage();
+            place.successor(best);
+            passOnAncestorPath();
         }
     }
 

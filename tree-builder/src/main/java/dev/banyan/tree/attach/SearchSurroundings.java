@@ -20,7 +20,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
 
     @Override
     public Optional<String> plannedAddress(NodeId node) {
-        return parts.rescue.addressOf(node);
+        return parts.failover.addressOf(node);
     }
 
     @Override
@@ -38,9 +38,9 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
             sources.add(path.get(i));
         }
         parts.rootDuty.rendezvous().ifPresent(sources::add);
-        Member heir = parts.place.heir();
-        if (heir != null) {
-            sources.add(heir.id());
+        Member successor = parts.place.successor();
+        if (successor != null) {
+            sources.add(successor.id());
         }
         addContacts(sources);
         return new ArrayList<>(sources);

@@ -21,7 +21,7 @@ public final class Narada implements TreeProtocol {
     private final Mesh mesh;
     private final Refreshes refreshes;
     private final Improvement improvement;
-    private final Failure failure;
+    private final MeshFailureDetector failure;
     private final Repair repair;
     private final Offers offers;
     private final Mail mail = new Mail();
@@ -41,7 +41,7 @@ public final class Narada implements TreeProtocol {
         mesh = new Mesh(state, routing);
         refreshes = new Refreshes(state, mesh);
         improvement = new Improvement(state, mesh, routing);
-        failure = new Failure(state, mesh);
+        failure = new MeshFailureDetector(state, mesh);
         repair = new Repair(state, mesh);
         offers = new Offers(state);
     }

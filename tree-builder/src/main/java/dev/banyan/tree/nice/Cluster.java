@@ -29,11 +29,11 @@ final class Cluster {
     private long[] heardNanos = new long[0];
     private int[][] micros = new int[0][0];
     /** As last told; null when the members have changed since. */
-    private @Nullable Roster roster;
+    private @Nullable ClusterRoster roster;
 
     private int digest;
     private int selfIndex;
-    private Optional<Roster> above = Optional.empty();
+    private Optional<ClusterRoster> above = Optional.empty();
     private Peer[] abovePeers = new Peer[0];
     /** The distances last sent, to see whether they moved. */
     int[] sentMicros = new int[0];
@@ -227,16 +227,16 @@ final class Cluster {
     }
 
     /** The super-cluster as the leader told it (of a cluster this member leads: see {@link NiceState#above}). */
-    Optional<Roster> above() {
+    Optional<ClusterRoster> above() {
         return above;
     }
 
-    void setAbove(Optional<Roster> roster) {
+    void setAbove(Optional<ClusterRoster> roster) {
         if (above.equals(roster)) {
             return;
         }
         above = roster;
-        List<NodeId> ids = roster.map(Roster::members).orElse(List.of());
+        List<NodeId> ids = roster.map(ClusterRoster::members).orElse(List.of());
         abovePeers = new Peer[ids.size()];
         for (int i = 0; i < abovePeers.length; i++) {
             abovePeers[i] = state.peers.get(ids.get(i));
@@ -248,10 +248,10 @@ final class Cluster {
         return abovePeers;
     }
 
-    Roster roster() {
-        Roster known = roster;
+    ClusterRoster roster() {
+        ClusterRoster known = roster;
         if (known == null || known.term() != term || !known.leader().equals(leader)) {
-            known = new Roster(layer, term, leader, members);
+            known = new ClusterRoster(layer, term, leader, members);
             roster = known;
         }
         return known;

@@ -149,16 +149,16 @@ final class HeartBeats {
         NiceMessage.Pulse pulse =
                 new NiceMessage.Pulse(cluster.layer, cluster.digest(), sequence, peer.sequenceHeard, hold, distances);
         if (cluster.isLed()) {
-            Optional<Roster> above = members.isEmpty() ? Optional.empty() : aboveOf(cluster);
+            Optional<ClusterRoster> above = members.isEmpty() ? Optional.empty() : aboveOf(cluster);
             state.send(peer.id, new NiceMessage.LeaderHeartBeat(pulse, cluster.term, members, above));
         } else {
             state.send(peer.id, new NiceMessage.HeartBeat(pulse));
         }
     }
 
-    /** The super-cluster to tell; while the leader has none yet, the last one it knew helps its heirs. */
-    private Optional<Roster> aboveOf(Cluster cluster) {
-        Optional<Roster> above = state.above(cluster);
+    /** The super-cluster to tell; while the leader has none yet, the last one it knew helps its successors. */
+    private Optional<ClusterRoster> aboveOf(Cluster cluster) {
+        Optional<ClusterRoster> above = state.above(cluster);
         return above.isPresent() || !join.wants(cluster.layer + 1) ? above : cluster.above();
     }
 

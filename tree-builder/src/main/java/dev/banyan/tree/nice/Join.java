@@ -77,7 +77,7 @@ final class Join {
     }
 
     /** Starts (over) under a cluster as told by somebody: its leader first, then its members. */
-    void start(int targetLayer, Optional<Roster> under) {
+    void start(int targetLayer, Optional<ClusterRoster> under) {
         List<NodeId> hinted = new ArrayList<>();
         under.ifPresent(roster -> {
             hinted.add(roster.leader());

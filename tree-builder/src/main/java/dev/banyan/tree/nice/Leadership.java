@@ -71,7 +71,7 @@ final class Leadership {
     }
 
     void onLeaderTransfer(NodeId from, NiceMessage.LeaderTransfer transfer) {
-        Roster lowest = transfer.led().get(0);
+        ClusterRoster lowest = transfer.led().get(0);
         boolean mine = state.layers.size() == lowest.layer() + 1
                 && state.layers.get(lowest.layer()).leader.equals(from)
                 && !from.equals(state.self);
@@ -82,7 +82,7 @@ final class Leadership {
         Cluster cluster = state.layers.get(lowest.layer());
         cluster.setMembers(lowest.members());
         cluster.follow(state.self, Math.max(lowest.term(), cluster.term + 1));
-        for (Roster roster : transfer.led().subList(1, transfer.led().size())) {
+        for (ClusterRoster roster : transfer.led().subList(1, transfer.led().size())) {
             Cluster upper = new Cluster(state, roster.layer(), state.self, roster.term(), roster.members());
             state.layers.add(upper);
             upper.announceSoon(0);
@@ -92,7 +92,7 @@ final class Leadership {
     }
 
     /** A leader with nobody above it joins the cluster it knows of, or asks the rendezvous. */
-    void lookAbove(Optional<Roster> above) {
+    void lookAbove(Optional<ClusterRoster> above) {
         if (above.isPresent()) {
             join.start(state.layers.size(), above);
         } else {
@@ -207,9 +207,9 @@ final class Leadership {
      */
     private void handOver(int layer, NodeId successor, boolean stay) {
         Cluster lowest = state.layers.get(layer);
-        Optional<Roster> formerAbove = state.above(lowest);
+        Optional<ClusterRoster> formerAbove = state.above(lowest);
         int lastLed = state.isTopLeader() ? state.top() : state.top() - 1;
-        List<Roster> led = new ArrayList<>();
+        List<ClusterRoster> led = new ArrayList<>();
         for (int i = layer; i <= lastLed; i++) {
             Cluster cluster = state.layers.get(i);
             List<NodeId> members =
@@ -218,12 +218,12 @@ final class Leadership {
                 members.add(successor);
             }
             members.sort(null);
-            led.add(new Roster(i, cluster.term + 1, successor, members));
+            led.add(new ClusterRoster(i, cluster.term + 1, successor, members));
         }
-        Optional<Roster> above = Optional.empty();
+        Optional<ClusterRoster> above = Optional.empty();
         if (lastLed < state.top()) {
             Cluster top = state.layers.get(state.top());
-            above = Optional.of(new Roster(top.layer, top.term, top.leader, top.without(state.self)));
+            above = Optional.of(new ClusterRoster(top.layer, top.term, top.leader, top.without(state.self)));
             state.send(top.leader, new NiceMessage.Remove(top.layer));
         }
         state.counters.transfers++;

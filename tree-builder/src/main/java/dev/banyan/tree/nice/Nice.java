@@ -26,7 +26,7 @@ public final class Nice implements TreeProtocol {
     private final Resize resize;
     private final Refinement refinement;
     private final Leadership leadership;
-    private final Failure failure;
+    private final NiceFailureDetector failure;
     private final Offers offers;
     private final Mail mail = new Mail();
     private final Inputs inputs = new Inputs();
@@ -52,7 +52,7 @@ public final class Nice implements TreeProtocol {
         resize = new Resize(state, join, heartBeats, rendezvous);
         refinement = new Refinement(state);
         leadership = new Leadership(state, join, heartBeats, refinement, rendezvous);
-        failure = new Failure(state, join, resize, leadership);
+        failure = new NiceFailureDetector(state, join, resize, leadership);
         offers = new Offers(state);
     }
 
@@ -90,8 +90,8 @@ public final class Nice implements TreeProtocol {
     }
 
     /** The clusters this member is in, layer 0 first; for snapshots and tests. */
-    public List<Roster> clusters() {
-        List<Roster> rosters = new ArrayList<>();
+    public List<ClusterRoster> clusters() {
+        List<ClusterRoster> rosters = new ArrayList<>();
         for (Cluster cluster : state.layers) {
             rosters.add(cluster.roster());
         }

@@ -82,7 +82,7 @@ public sealed interface NiceMessage extends TreeMessage {
      * @param members the authoritative member list, ascending; empty when it has not changed lately
      * @param above the cluster one layer up that the leader is in (the super-cluster); counts only together with members
      */
-    record LeaderHeartBeat(Pulse pulse, long term, List<NodeId> members, Optional<Roster> above)
+    record LeaderHeartBeat(Pulse pulse, long term, List<NodeId> members, Optional<ClusterRoster> above)
             implements NiceMessage {
         public LeaderHeartBeat {
             members = List.copyOf(members);
@@ -108,7 +108,7 @@ public sealed interface NiceMessage extends TreeMessage {
                     + pulse.wireBytes()
                     + WireBytes.of(term)
                     + WireBytes.of(members)
-                    + WireBytes.of(above, Roster::wireBytes);
+                    + WireBytes.of(above, ClusterRoster::wireBytes);
         }
     }
 
@@ -274,7 +274,7 @@ public sealed interface NiceMessage extends TreeMessage {
      * @param led clusters of adjoining layers, lowest first
      * @param above the cluster the receiver has to join on top of them; empty if it is now the top leader
      */
-    record LeaderTransfer(List<Roster> led, Optional<Roster> above) implements NiceMessage {
+    record LeaderTransfer(List<ClusterRoster> led, Optional<ClusterRoster> above) implements NiceMessage {
         public LeaderTransfer {
             led = List.copyOf(led);
         }
@@ -290,7 +290,7 @@ public sealed interface NiceMessage extends TreeMessage {
                 return false;
             }
             int layer = led.get(0).layer();
-            for (Roster roster : led) {
+            for (ClusterRoster roster : led) {
                 if (!roster.isWithin(limits) || roster.layer() != layer++) {
                     return false;
                 }
@@ -302,8 +302,8 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public int wireBytes() {
             return WireBytes.message("N.LeaderTransfer")
-                    + WireBytes.of(led, Roster::wireBytes)
-                    + WireBytes.of(above, Roster::wireBytes);
+                    + WireBytes.of(led, ClusterRoster::wireBytes)
+                    + WireBytes.of(above, ClusterRoster::wireBytes);
         }
     }
 

@@ -90,7 +90,7 @@ final class NiceState {
     }
 
     /** The super-cluster of the members of a layer: of a led cluster what is above it here, else what the leader told. */
-    Optional<Roster> above(Cluster cluster) {
+    Optional<ClusterRoster> above(Cluster cluster) {
         return cluster.isLed() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.above();
     }
 

@@ -156,8 +156,8 @@ final class Resize {
         NodeId otherLeader = cluster.members().get(cluster.centre(going));
         List<NodeId> others = pick(cluster, going);
         List<NodeId> own = pick(cluster, Bisection.half(halves, ownSide));
-        Optional<Roster> above = placeAbove(cluster, otherLeader);
-        Roster led = new Roster(cluster.layer, cluster.term + 1, otherLeader, others);
+        Optional<ClusterRoster> above = placeAbove(cluster, otherLeader);
+        ClusterRoster led = new ClusterRoster(cluster.layer, cluster.term + 1, otherLeader, others);
         state.send(otherLeader, new NiceMessage.LeaderTransfer(List.of(led), above));
         cluster.setMembers(own);
         cluster.announceSoon(0);
@@ -165,7 +165,7 @@ final class Resize {
     }
 
     /** Makes room one layer up for the leader of the new half; what it has to join there, if that is known. */
-    private Optional<Roster> placeAbove(Cluster cluster, NodeId otherLeader) {
+    private Optional<ClusterRoster> placeAbove(Cluster cluster, NodeId otherLeader) {
         int layer = cluster.layer + 1;
         if (layer == state.layers.size()) {
             if (join.isActive()) {

@@ -37,17 +37,17 @@ final class Plan {
      *
      * @return how many there was no room for, since too few take children
      */
-    int renew(Roster roster) {
-        Optional<Roster.Entry> root = roster.best();
+    int renew(PlanRoster roster) {
+        Optional<PlanRoster.Entry> root = roster.best();
         if (root.isEmpty()) {
             forest = null;
             indices.clear();
             return 0;
         }
-        List<Roster.Entry> fitting = fitting(root.get(), roster);
+        List<PlanRoster.Entry> fitting = fitting(root.get(), roster);
         index(fitting);
         TreeMap<Integer, Integer> limits = new TreeMap<>();
-        for (Roster.Entry entry : fitting) {
+        for (PlanRoster.Entry entry : fitting) {
             int index = index(entry.id);
             predictions.put(index, entry.coordinate);
             limits.put(index, entry.member.slots());
@@ -87,25 +87,25 @@ final class Plan {
     }
 
     /** All, or if there is too little room for all, those with children and the best of those without. */
-    private static List<Roster.Entry> fitting(Roster.Entry root, Roster roster) {
+    private static List<PlanRoster.Entry> fitting(PlanRoster.Entry root, PlanRoster roster) {
         if (root.member.slots() == 0) {
             return List.of(root);
         }
         long room = 0;
-        for (Roster.Entry entry : roster.entries()) {
+        for (PlanRoster.Entry entry : roster.entries()) {
             room += entry.member.slots();
         }
-        List<Roster.Entry> bestFirst = new ArrayList<>(roster.entries());
-        bestFirst.sort(Comparator.<Roster.Entry, Boolean>comparing(entry -> entry.member.slots() == 0)
+        List<PlanRoster.Entry> bestFirst = new ArrayList<>(roster.entries());
+        bestFirst.sort(Comparator.<PlanRoster.Entry, Boolean>comparing(entry -> entry.member.slots() == 0)
                 .thenComparing(entry -> entry.member.rank()));
         int fits = (int) Math.min(bestFirst.size(), room + 1);
         return bestFirst.subList(0, fits);
     }
 
-    private void index(List<Roster.Entry> fitting) {
+    private void index(List<PlanRoster.Entry> fitting) {
         TreeMap<NodeId, Integer> next = new TreeMap<>();
         List<NodeId> newcomers = new ArrayList<>();
-        for (Roster.Entry entry : fitting) {
+        for (PlanRoster.Entry entry : fitting) {
             Integer before = indices.get(entry.id);
             if (before == null) {
                 newcomers.add(entry.id);

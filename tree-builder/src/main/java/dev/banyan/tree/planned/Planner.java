@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Planner {
     private final PlanState state;
     private final Placement own;
-    private final Roster roster;
+    private final PlanRoster roster;
     private @Nullable Plan plan;
     private long epoch;
     private long plannedNanos;
@@ -24,7 +24,7 @@ final class Planner {
     Planner(PlanState state, Placement own) {
         this.state = state;
         this.own = own;
-        this.roster = new Roster(state);
+        this.roster = new PlanRoster(state);
     }
 
     long wakeNanos() {
@@ -61,7 +61,7 @@ final class Planner {
             planSoon();
         }
         sweepSoon();
-        Roster.Entry entry = roster.find(from);
+        PlanRoster.Entry entry = roster.find(from);
         if (plan == null || entry == null) {
             return;
         }
@@ -101,7 +101,7 @@ final class Planner {
         epoch++;
         plannedNanos = state.now;
         planAtNanos = state.now + state.settings.renewInterval().toNanos();
-        for (Roster.Entry entry : roster.entries()) {
+        for (PlanRoster.Entry entry : roster.entries()) {
             Place next = current.of(entry.id);
             boolean standing = entry.placedEpoch != 0
                     && next.isMuchLike(entry.place)
@@ -114,7 +114,7 @@ final class Planner {
         }
     }
 
-    private void tell(Roster.Entry entry) {
+    private void tell(PlanRoster.Entry entry) {
         PlanMessage.Placed placed =
                 new PlanMessage.Placed(entry.placedEpoch, entry.place.parent(), entry.place.alternatives());
         if (entry.id.equals(state.self)) {

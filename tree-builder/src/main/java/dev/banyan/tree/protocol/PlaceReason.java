@@ -44,7 +44,7 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         ADVISED,
         /** This node is root: it knew no older member when it joined. */
         FOUNDED,
-        /** This node is root: it was the heir of the last one. */
+        /** This node is root: it was the successor of the last one. */
         HEIR,
         /** This node is root: it ranks above the other one. */
         RANK,

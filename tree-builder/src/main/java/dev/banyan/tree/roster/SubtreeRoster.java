@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members below one node, from certificates that travel up in reports. Every node knows its subtree, the root knows the tree. The larger
+ * The members below one node, from membership records that travel up in reports. Every node knows its subtree, the root knows the tree. The larger
  * number wins, so it does not matter whether the old or the new parent reports first.
  *
  * <ul>
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe. Hashed, since whole subtrees come and go with a move; in the order in which they came, which is the same in every run.
  *
- * @param <C> the certificates of these reports
+ * @param <C> the membership records of these reports
  */
-public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
+public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /** Why a member is here no longer. */
     protected enum Loss {
         /** At the root: it will not come back in this life. */
@@ -42,7 +42,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         DETACHED
     }
 
-    private record Entry<C>(C certificate, NodeId parent, NodeId via) {}
+    private record Entry<C>(C memberRecord, NodeId parent, NodeId via) {}
 
     /** Members that are missing for the same reason. */
     private static final class Absence {
@@ -99,7 +99,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     protected abstract void forgotten(C last, Loss loss);
 
     /** There is no room for a member. */
-    protected abstract void refused(C certificate);
+    protected abstract void refused(C memberRecord);
 
     /** Whether the member is below this node. */
     public boolean contains(NodeId node) {
@@ -117,8 +117,8 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     }
 
     /** What is known of a member. */
-    public Optional<C> certificate(NodeId node) {
-        return Optional.ofNullable(entries.get(node)).map(Entry::certificate);
+    public Optional<C> memberRecord(NodeId node) {
+        return Optional.ofNullable(entries.get(node)).map(Entry::memberRecord);
     }
 
     /** The parent of a member; null for others. */
@@ -134,9 +134,9 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     }
 
     /** What is known of all members, in the order in which they came. */
-    public List<C> certificates() {
+    public List<C> memberRecords() {
         List<C> all = new ArrayList<>(entries.size());
-        entries.values().forEach(entry -> all.add(entry.certificate()));
+        entries.values().forEach(entry -> all.add(entry.memberRecord()));
         return all;
     }
 
@@ -154,7 +154,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     protected boolean isMissing(NodeId node) {
         Entry<C> at = entries.get(node);
         for (int steps = 0; at != null && steps <= entries.size(); steps++) {
-            if (missing.containsKey(at.certificate().node())) {
+            if (missing.containsKey(at.memberRecord().node())) {
                 return true;
             }
             at = entries.get(at.parent());
@@ -185,24 +185,24 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     }
 
     /**
-     * Applies the certificates of one report.
+     * Applies the membership records of one report.
      *
      * @param via the child that sent it
      */
-    public void apply(NodeId via, List<C> certificates) {
+    public void apply(NodeId via, List<C> memberRecords) {
         boolean isNews = false;
         LinkedHashMap<NodeId, List<C>> byTold = new LinkedHashMap<>();
-        for (C certificate : certificates) {
-            isNews |= !isKnown(via, certificate);
-            certificate
+        for (C memberRecord : memberRecords) {
+            isNews |= !isKnown(via, memberRecord);
+            memberRecord
                     .parent()
                     .ifPresent(parent -> byTold.computeIfAbsent(parent, p -> new ArrayList<>())
-                            .add(certificate));
+                            .add(memberRecord));
         }
-        certificates.forEach(this::missSubtree);
-        for (C certificate : certificates) {
-            if (certificate.parent().isEmpty()) {
-                ended(via, certificate);
+        memberRecords.forEach(this::missSubtree);
+        for (C memberRecord : memberRecords) {
+            if (memberRecord.parent().isEmpty()) {
+                ended(via, memberRecord);
             }
         }
         Deque<NodeId> onTheLine = new ArrayDeque<>();
@@ -210,10 +210,10 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         byTold.keySet().stream().filter(parent -> isOnLine(via, parent)).forEach(onTheLine::add);
         while (!onTheLine.isEmpty()) {
             List<C> below = byTold.remove(onTheLine.poll());
-            for (C certificate : below == null ? List.<C>of() : below) {
+            for (C memberRecord : below == null ? List.<C>of() : below) {
                 // With one that is news all are passed on: somebody above may miss the others because of it.
-                if (attach(via, certificate, isNews)) {
-                    onTheLine.add(certificate.node());
+                if (attach(via, memberRecord, isNews)) {
+                    onTheLine.add(memberRecord.node());
                 }
             }
         }
@@ -224,17 +224,17 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         return known != null && known.via().equals(via) && !missing.containsKey(node);
     }
 
-    private boolean isKnown(NodeId via, C certificate) {
-        Entry<C> known = entries.get(certificate.node());
-        return known != null && known.certificate().equals(certificate) && isOnLine(via, certificate.node());
+    private boolean isKnown(NodeId via, C memberRecord) {
+        Entry<C> known = entries.get(memberRecord.node());
+        return known != null && known.memberRecord().equals(memberRecord) && isOnLine(via, memberRecord.node());
     }
 
-    private void missSubtree(C certificate) {
-        NodeId node = certificate.node();
+    private void missSubtree(C memberRecord) {
+        NodeId node = memberRecord.node();
         Entry<C> known = entries.get(node);
         boolean isNews =
-                known == null || certificate.number() > known.certificate().number();
-        if (!node.equals(self) && certificate.parent().isPresent() && isNews) {
+                known == null || memberRecord.number() > known.memberRecord().number();
+        if (!node.equals(self) && memberRecord.parent().isPresent() && isNews) {
             Absence absence = new Absence(nowNanos());
             below(node).forEach(member -> miss(member, absence));
         }
@@ -246,62 +246,62 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
     }
 
     /** Of a link that another line reports since, only that line knows the end. */
-    private void ended(NodeId via, C certificate) {
-        NodeId node = certificate.node();
+    private void ended(NodeId via, C memberRecord) {
+        NodeId node = memberRecord.node();
         Entry<C> known = entries.get(node);
         if (known == null) {
             if (!isRoot() && !node.equals(self)) {
                 // It was forgotten with a subtree that was cut off; the root may count it still.
-                tell(certificate);
+                tell(memberRecord);
             }
             return;
         }
-        long number = known.certificate().number();
+        long number = known.memberRecord().number();
         boolean isOfThisLine = known.via().equals(via) || missing.containsKey(node);
-        if (certificate.number() < number || (certificate.number() == number && !isOfThisLine)) {
+        if (memberRecord.number() < number || (memberRecord.number() == number && !isOfThisLine)) {
             return;
         }
         if (!isRoot()) {
             forgetSubtree(node, Loss.DETACHED);
-            tell(certificate);
-        } else if (certificate.gone()) {
+            tell(memberRecord);
+        } else if (memberRecord.gone()) {
             List.copyOf(childrenOf(node)).forEach(child -> miss(child, new Absence(nowNanos())));
-            forget(known, certificate, Loss.GONE);
+            forget(known, memberRecord, Loss.GONE);
         } else {
             miss(node, new Absence(nowNanos()));
         }
     }
 
-    /** @return whether the member is now known to be where the certificate says, by that line */
-    private boolean attach(NodeId via, C certificate, boolean passOn) {
-        NodeId node = certificate.node();
-        NodeId parent = certificate.parent().orElseThrow();
+    /** @return whether the member is now known to be where the membership record says, by that line */
+    private boolean attach(NodeId via, C memberRecord, boolean passOn) {
+        NodeId node = memberRecord.node();
+        NodeId parent = memberRecord.parent().orElseThrow();
         // Who is a child of this node is said by nobody else.
         if (node.equals(self) || (parent.equals(self) && !node.equals(via))) {
             return false;
         }
         Entry<C> known = entries.get(node);
-        if (known != null && certificate.number() < known.certificate().number()) {
+        if (known != null && memberRecord.number() < known.memberRecord().number()) {
             return false;
         }
         if (known == null && entries.size() >= limit) {
-            refused(certificate);
+            refused(memberRecord);
             return false;
         }
-        put(new Entry<>(certificate, parent, via), known);
+        put(new Entry<>(memberRecord, parent, via), known);
         Absence absence = missing.remove(node);
         if (absence != null) {
             absence.sinceNanos = nowNanos();
         }
         if (passOn) {
-            tell(certificate);
+            tell(memberRecord);
         }
-        attached(certificate, known == null ? null : known.certificate());
+        attached(memberRecord, known == null ? null : known.memberRecord());
         return true;
     }
 
     private void put(Entry<C> now, @Nullable Entry<C> known) {
-        NodeId node = now.certificate().node();
+        NodeId node = now.memberRecord().node();
         entries.put(node, now);
         if (known == null || !known.parent().equals(now.parent())) {
             if (known != null) {
@@ -317,7 +317,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
 
     private void leaveParent(Entry<C> entry) {
         LinkedHashSet<NodeId> siblings = byParent.get(entry.parent());
-        if (siblings != null && siblings.remove(entry.certificate().node()) && siblings.isEmpty()) {
+        if (siblings != null && siblings.remove(entry.memberRecord().node()) && siblings.isEmpty()) {
             byParent.remove(entry.parent());
         }
     }
@@ -346,7 +346,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
             if (known != null) {
                 forgetSubtree(node, isRoot() ? Loss.STRUCK : Loss.DETACHED);
                 if (!isRoot()) {
-                    tell(known.certificate().ended());
+                    tell(known.memberRecord().ended());
                 }
             }
         }
@@ -363,7 +363,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         for (NodeId node : all) {
             Entry<C> entry = entries.get(node);
             if (entry != null) {
-                forget(entry, entry.certificate(), loss);
+                forget(entry, entry.memberRecord(), loss);
                 unsay(node);
             }
         }
@@ -388,17 +388,17 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
 
     // ---- for the parent
 
-    private void tell(C certificate) {
-        NodeId node = certificate.node();
+    private void tell(C memberRecord) {
+        NodeId node = memberRecord.node();
         C unsaid = news.get(node);
-        if (unsaid != null && unsaid.number() > certificate.number()) {
+        if (unsaid != null && unsaid.number() > memberRecord.number()) {
             return;
         }
-        if (unsaid != null && unsaid.number() < certificate.number()) {
+        if (unsaid != null && unsaid.number() < memberRecord.number()) {
             // Behind its new parent.
             news.remove(node);
         }
-        news.put(node, certificate);
+        news.put(node, memberRecord);
     }
 
     /**
@@ -406,7 +406,7 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
      * reported by its new line.
      */
     public void reportAllAnew() {
-        news.values().removeIf(certificate -> certificate.parent().isPresent());
+        news.values().removeIf(memberRecord -> memberRecord.parent().isPresent());
         untold.clear();
         untold.addAll(childrenOf(self));
     }
@@ -422,14 +422,14 @@ public abstract class SubtreeRoster<C extends RosterCertificate<C>> {
         untold.clear();
     }
 
-    /** Takes at most that many certificates out for a report; those above come before those below them. */
+    /** Takes at most that many membership records out for a report; those above come before those below them. */
     public List<C> takeNews(int most) {
         List<C> taken = new ArrayList<>(Math.min(most, news.size() + untold.size()));
         while (taken.size() < most && !untold.isEmpty()) {
             NodeId node = untold.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
-                taken.add(entry.certificate());
+                taken.add(entry.memberRecord());
                 news.remove(node);
                 untold.addAll(childrenOf(node));
             }

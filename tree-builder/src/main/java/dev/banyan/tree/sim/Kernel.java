@@ -132,20 +132,21 @@ final class Kernel {
             EventKind kind, int nodeIndex, long number, @Nullable Object subject, @Nullable Object message) {
         switch (kind) {
             case ACTION -> act((Runnable) present(subject), present(message));
-            case DIAL -> links.dialArrived((LinkEnd) present(subject), node(nodeIndex), present(message), (int) number);
-            case LINK_RESUME -> sender.resume((LinkEnd) present(subject));
-            case LINK_RELEASE -> release((LinkEnd) present(subject));
+            case DIAL ->
+                links.dialArrived((SimLinkEnd) present(subject), node(nodeIndex), present(message), (int) number);
+            case LINK_RESUME -> sender.resume((SimLinkEnd) present(subject));
+            case LINK_RELEASE -> release((SimLinkEnd) present(subject));
             case UPLINK_SENT -> uplinkSent((NodeState) present(subject));
             case DATAGRAM -> datagramArrived(nodeIndex, number, present(message));
             case LINK_ARRIVAL -> {
-                LinkEnd end = (LinkEnd) present(subject);
+                SimLinkEnd end = (SimLinkEnd) present(subject);
                 if (links.passes(end, present(message), (int) number)) {
                     handOver(end.node, kind, number, subject, message);
                 }
             }
             case STARTED -> handOver((NodeState) present(subject), kind, number, subject, message);
             case LINK_CUT, LINK_DRAINED, DIAL_TIMEOUT ->
-                handOver(((LinkEnd) present(subject)).node, kind, number, subject, message);
+                handOver(((SimLinkEnd) present(subject)).node, kind, number, subject, message);
             case COMMAND -> {
                 NodeState state = node(nodeIndex);
                 if (state != null) {
@@ -177,10 +178,10 @@ final class Kernel {
                 metrics.datagramReceived(state.index, (int) number);
                 tell(state, new SimEvent.Datagram((int) (number >>> 32), present(message)));
             }
-            case LINK_ARRIVAL -> links.arrived((LinkEnd) present(subject), present(message), (int) number);
-            case LINK_CUT -> links.cutArrived((LinkEnd) present(subject));
-            case LINK_DRAINED -> links.drained((LinkEnd) present(subject));
-            case DIAL_TIMEOUT -> links.dialTimedOut((LinkEnd) present(subject));
+            case LINK_ARRIVAL -> links.arrived((SimLinkEnd) present(subject), present(message), (int) number);
+            case LINK_CUT -> links.cutArrived((SimLinkEnd) present(subject));
+            case LINK_DRAINED -> links.drained((SimLinkEnd) present(subject));
+            case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) present(subject));
             case COMMAND -> tell(state, new SimEvent.Command(present(message)));
             default -> throw new IllegalStateException(kind + " is not a process event");
         }
@@ -242,8 +243,8 @@ final class Kernel {
         action.run();
     }
 
-    private void release(LinkEnd end) {
-        LinkEnd.Sized next = links.nextReleased(end);
+    private void release(SimLinkEnd end) {
+        SimLinkEnd.Sized next = links.nextReleased(end);
         while (next != null) {
             handOver(end.node, EventKind.LINK_ARRIVAL, next.bytes(), end, next.message());
             next = links.nextReleased(end);
@@ -251,7 +252,7 @@ final class Kernel {
     }
 
     private void uplinkSent(NodeState state) {
-        LinkEnd served = state.uplinkServes;
+        SimLinkEnd served = state.uplinkServes;
         if (state.alive && served != null) {
             sender.sentByUplink(served);
             uplinks.serveNext(state);

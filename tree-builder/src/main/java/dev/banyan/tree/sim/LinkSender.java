@@ -1,7 +1,7 @@
 package dev.banyan.tree.sim;
 
-import dev.banyan.tree.sim.LinkEnd.Sized;
-import dev.banyan.tree.sim.LinkEnd.State;
+import dev.banyan.tree.sim.SimLinkEnd.Sized;
+import dev.banyan.tree.sim.SimLinkEnd.State;
 
 /** Moves what processes wrote from the send buffers of links onto their way: window, uplink, departure. */
 final class LinkSender {
@@ -20,7 +20,7 @@ final class LinkSender {
     }
 
     /** Adds to what the link has to send; sent by {@link #flush}. */
-    void write(LinkEnd end, Object message, int bytes) {
+    void write(SimLinkEnd end, Object message, int bytes) {
         end.unsent.add(new Sized(message, bytes));
         if (!end.touched) {
             end.touched = true;
@@ -31,21 +31,21 @@ final class LinkSender {
     /** Sends what the batch of effects of this node wrote. */
     void flush(NodeState node) {
         for (int i = 0; i < node.touched.size(); i++) {
-            LinkEnd end = node.touched.get(i);
+            SimLinkEnd end = node.touched.get(i);
             end.touched = false;
             pump(end);
         }
         node.touched.clear();
     }
 
-    void resume(LinkEnd end) {
+    void resume(SimLinkEnd end) {
         end.resumes = false;
         end.stalled = false;
         pump(end);
     }
 
     /** The uplink has sent the first message of this link. */
-    void sentByUplink(LinkEnd end) {
+    void sentByUplink(SimLinkEnd end) {
         end.waitsForUplink = false;
         if (!end.unsent.isEmpty()) {
             depart(end);
@@ -54,7 +54,7 @@ final class LinkSender {
     }
 
     /** Sends as long as the first message of the link neither waits for its turn on the uplink nor for the window. */
-    private void pump(LinkEnd end) {
+    private void pump(SimLinkEnd end) {
         while (!end.waitsForUplink && !end.stalled) {
             Sized first = end.unsent.peek();
             if (first == null) {
@@ -73,10 +73,10 @@ final class LinkSender {
         }
     }
 
-    private void depart(LinkEnd end) {
+    private void depart(SimLinkEnd end) {
         Sized first = end.unsent.remove();
         NodeState node = end.node;
-        LinkEnd peer = end.peer();
+        SimLinkEnd peer = end.peer();
         Object message = first.message();
         if (message instanceof LinkFrame frame) {
             countFrame(node.index, frame, first.bytes());
@@ -107,7 +107,7 @@ final class LinkSender {
     }
 
     /** Puts a message on the way to an end; it arrives after all that is on the way already. */
-    void sendOff(LinkEnd to, long departureNanos, Object message, int bytes) {
+    void sendOff(SimLinkEnd to, long departureNanos, Object message, int bytes) {
         long arrival = network.linkArrival(departureNanos, to.peerNode, to.node.index);
         to.lastArrivalNanos = Math.max(to.lastArrivalNanos, arrival);
         if (!(message instanceof LinkFrame)) {

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The link ends of one process by id: open addressing with linear probing, without boxing of ids. */
 final class LinkTable {
-    private @Nullable LinkEnd[] ends = new @Nullable LinkEnd[8];
+    private @Nullable SimLinkEnd[] ends = new @Nullable SimLinkEnd[8];
     private int size;
 
     int openCount() {
         int count = 0;
-        for (LinkEnd end : ends) {
-            if (end != null && end.state == LinkEnd.State.OPEN) {
+        for (SimLinkEnd end : ends) {
+            if (end != null && end.state == SimLinkEnd.State.OPEN) {
                 count++;
             }
         }
@@ -21,21 +21,21 @@ final class LinkTable {
     }
 
     @Nullable
-    LinkEnd get(long id) {
+    SimLinkEnd get(long id) {
         int mask = ends.length - 1;
         for (int at = slot(id, mask); ; at = (at + 1) & mask) {
-            LinkEnd end = ends[at];
+            SimLinkEnd end = ends[at];
             if (end == null || end.id == id) {
                 return end;
             }
         }
     }
 
-    void add(LinkEnd end) {
+    void add(SimLinkEnd end) {
         if (size * 2 >= ends.length) {
-            @Nullable LinkEnd[] old = ends;
-            ends = new @Nullable LinkEnd[old.length * 2];
-            for (LinkEnd other : old) {
+            @Nullable SimLinkEnd[] old = ends;
+            ends = new @Nullable SimLinkEnd[old.length * 2];
+            for (SimLinkEnd other : old) {
                 if (other != null) {
                     insert(other);
                 }
@@ -45,7 +45,7 @@ final class LinkTable {
         size++;
     }
 
-    void remove(LinkEnd end) {
+    void remove(SimLinkEnd end) {
         int mask = ends.length - 1;
         int at = slot(end.id, mask);
         while (ends[at] != end) {
@@ -58,7 +58,7 @@ final class LinkTable {
         size--;
         // Closes the gap, so that probing never stops before an entry behind it.
         for (int next = (at + 1) & mask; ; next = (next + 1) & mask) {
-            LinkEnd moved = ends[next];
+            SimLinkEnd moved = ends[next];
             if (moved == null) {
                 return;
             }
@@ -68,9 +68,9 @@ final class LinkTable {
     }
 
     /** All ends, by id; a copy. */
-    List<LinkEnd> byId() {
-        List<LinkEnd> result = new ArrayList<>(size);
-        for (LinkEnd end : ends) {
+    List<SimLinkEnd> byId() {
+        List<SimLinkEnd> result = new ArrayList<>(size);
+        for (SimLinkEnd end : ends) {
             if (end != null) {
                 result.add(end);
             }
@@ -79,7 +79,7 @@ final class LinkTable {
         return result;
     }
 
-    private void insert(LinkEnd end) {
+    private void insert(SimLinkEnd end) {
         int mask = ends.length - 1;
         int at = slot(end.id, mask);
         while (ends[at] != null) {

@@ -1,7 +1,7 @@
 package dev.banyan.tree.sim;
 
-import dev.banyan.tree.sim.LinkEnd.Sized;
-import dev.banyan.tree.sim.LinkEnd.State;
+import dev.banyan.tree.sim.SimLinkEnd.Sized;
+import dev.banyan.tree.sim.SimLinkEnd.State;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class Links {
     private final Host host;
     private final long dialTimeoutNanos;
     private final SimSettings.LinkBuffers buffers;
-    private List<LinkEnd> holding = new ArrayList<>();
+    private List<SimLinkEnd> holding = new ArrayList<>();
 
     /** What links need from the simulation. */
     interface Host {
@@ -52,7 +52,7 @@ final class Links {
             throw host.misuse(node, "dials node " + effect.to() + ", which is itself or does not exist");
         }
         requireSize(node, effect.bytes(), effect.link());
-        LinkEnd end = new LinkEnd(node, effect.to(), effect.link(), State.DIALLING);
+        SimLinkEnd end = new SimLinkEnd(node, effect.to(), effect.link(), State.DIALLING);
         node.links.add(end);
         long now = timeline.nowNanos();
         timeline.schedule(
@@ -66,21 +66,21 @@ final class Links {
     }
 
     void accept(NodeState node, SimEffect.AcceptLink effect) {
-        LinkEnd end = require(node, effect.link(), State.REQUESTED, "accepts");
+        SimLinkEnd end = require(node, effect.link(), State.REQUESTED, "accepts");
         requireSize(node, effect.bytes(), end.id);
         end.state = State.OPEN;
         sender.write(end, new LinkFrame.Welcome(effect.welcome()), effect.bytes());
     }
 
     void refuse(NodeState node, SimEffect.RefuseLink effect) {
-        LinkEnd end = require(node, effect.link(), State.REQUESTED, "refuses");
+        SimLinkEnd end = require(node, effect.link(), State.REQUESTED, "refuses");
         requireSize(node, effect.bytes(), end.id);
         end.state = State.LINGERING;
         sender.write(end, new LinkFrame.Refusal(effect.reason()), effect.bytes());
     }
 
     void send(NodeState node, SimEffect.SendOnLink effect) {
-        LinkEnd end = require(node, effect.link(), State.OPEN, "writes to");
+        SimLinkEnd end = require(node, effect.link(), State.OPEN, "writes to");
         int bytes = effect.bytes();
         requireSize(node, bytes, end.id);
         if (end.bufferedBytes + bytes > buffers.sendBytes()) {
@@ -98,7 +98,7 @@ final class Links {
     }
 
     void close(NodeState node, SimEffect.CloseLink effect) {
-        LinkEnd end = node.links.get(effect.link());
+        SimLinkEnd end = node.links.get(effect.link());
         if (end != null && end.isKnownToProcess()) {
             closeHere(end, effect.reason());
         }
@@ -107,7 +107,7 @@ final class Links {
     // What arrives
 
     /** A dial reaches the kernel of the node that is dialled. */
-    void dialArrived(LinkEnd dialler, @Nullable NodeState target, Object hello, int bytes) {
+    void dialArrived(SimLinkEnd dialler, @Nullable NodeState target, Object hello, int bytes) {
         if (dialler.state != State.DIALLING || dialler.dead) {
             return;
         }
@@ -124,14 +124,14 @@ final class Links {
             timeline.schedule(back, EventKind.LINK_ARRIVAL, from, 0, dialler, refused);
             return;
         }
-        LinkEnd end = new LinkEnd(target, from, target.nextAcceptedLink--, State.HALF_OPEN);
-        LinkEnd.join(dialler, end);
+        SimLinkEnd end = new SimLinkEnd(target, from, target.nextAcceptedLink--, State.HALF_OPEN);
+        SimLinkEnd.join(dialler, end);
         target.links.add(end);
         metrics.linkSent(from, hello, bytes);
         sender.sendOff(end, back, new LinkFrame.Hello(hello), bytes);
     }
 
-    void dialTimedOut(LinkEnd end) {
+    void dialTimedOut(SimLinkEnd end) {
         if (end.state == State.DIALLING && !end.dead) {
             closeHere(end, "timeout");
             sender.flush(end.node);
@@ -140,7 +140,7 @@ final class Links {
     }
 
     /** Whether what arrived may go on to the node; if not, a partition holds it or nobody wants it. */
-    boolean passes(LinkEnd end, Object message, int bytes) {
+    boolean passes(SimLinkEnd end, Object message, int bytes) {
         if (end.dead || end.state == State.CLOSED) {
             return false;
         }
@@ -155,7 +155,7 @@ final class Links {
     }
 
     /** The node handles what came over the link. */
-    void arrived(LinkEnd end, Object message, int bytes) {
+    void arrived(SimLinkEnd end, Object message, int bytes) {
         if (end.dead || end.state == State.CLOSED) {
             return;
         }
@@ -164,7 +164,7 @@ final class Links {
             return;
         }
         end.inFlightBytes -= bytes;
-        LinkEnd origin = end.peer();
+        SimLinkEnd origin = end.peer();
         if (origin.stalled && !origin.resumes) {
             origin.resumes = true;
             long at = timeline.nowNanos() + network.oneWayNanos(end.node.index, end.peerNode);
@@ -176,7 +176,7 @@ final class Links {
         }
     }
 
-    private void frameArrived(LinkEnd end, LinkFrame frame, int bytes) {
+    private void frameArrived(SimLinkEnd end, LinkFrame frame, int bytes) {
         NodeState node = end.node;
         if (frame instanceof LinkFrame.Fin fin) {
             boolean known = end.isKnownToProcess();
@@ -202,7 +202,7 @@ final class Links {
         }
     }
 
-    void drained(LinkEnd end) {
+    void drained(SimLinkEnd end) {
         end.drainTold = false;
         if (end.state == State.OPEN) {
             end.unconfirmedBytes = end.bufferedBytes;
@@ -214,8 +214,8 @@ final class Links {
 
     /** The node's process is gone: its kernel resets every link. */
     void crash(NodeState node) {
-        for (LinkEnd end : node.links.byId()) {
-            LinkEnd peer = end.peerOrNull();
+        for (SimLinkEnd end : node.links.byId()) {
+            SimLinkEnd peer = end.peerOrNull();
             end.end();
             if (peer != null && !peer.dead && peer.state != State.CLOSED) {
                 sender.sendOff(peer, timeline.nowNanos(), new LinkFrame.Fin("process exited", true), 0);
@@ -225,9 +225,9 @@ final class Links {
 
     /** Closes all links between two nodes at both ends; what is on the way is lost. */
     void cut(NodeState node, int other) {
-        for (LinkEnd end : node.links.byId()) {
+        for (SimLinkEnd end : node.links.byId()) {
             if (end.peerNode == other) {
-                LinkEnd peer = end.peerOrNull();
+                SimLinkEnd peer = end.peerOrNull();
                 cutEnd(end);
                 if (peer != null) {
                     cutEnd(peer);
@@ -236,7 +236,7 @@ final class Links {
         }
     }
 
-    private void cutEnd(LinkEnd end) {
+    private void cutEnd(SimLinkEnd end) {
         end.dead = true;
         end.inFlightBytes = 0;
         if (end.isKnownToProcess()) {
@@ -247,7 +247,7 @@ final class Links {
         }
     }
 
-    void cutArrived(LinkEnd end) {
+    void cutArrived(SimLinkEnd end) {
         if (end.isKnownToProcess()) {
             end.end();
             host.tell(end.node, new SimEvent.LinkClosed(end.id, "cut", false));
@@ -256,8 +256,8 @@ final class Links {
 
     /** Lets go what no partition holds any more; it arrives one way later. */
     void healed() {
-        List<LinkEnd> still = new ArrayList<>();
-        for (LinkEnd end : holding) {
+        List<SimLinkEnd> still = new ArrayList<>();
+        for (SimLinkEnd end : holding) {
             if (network.isBlocked(end.peerNode, end.node.index)) {
                 still.add(end);
             } else if (end.holds()) {
@@ -270,7 +270,7 @@ final class Links {
 
     /** The next message that was held and may pass now; null if there is none. */
     @Nullable
-    Sized nextReleased(LinkEnd end) {
+    Sized nextReleased(SimLinkEnd end) {
         if (network.isBlocked(end.peerNode, end.node.index)) {
             if (end.holds()) {
                 holding.add(end);
@@ -280,7 +280,7 @@ final class Links {
         return end.nextHeld();
     }
 
-    private void closeHere(LinkEnd end, String reason) {
+    private void closeHere(SimLinkEnd end, String reason) {
         if (end.peerOrNull() == null) {
             end.end();
             return;
@@ -295,8 +295,8 @@ final class Links {
         }
     }
 
-    private LinkEnd require(NodeState node, long link, State state, String verb) {
-        LinkEnd end = node.links.get(link);
+    private SimLinkEnd require(NodeState node, long link, State state, String verb) {
+        SimLinkEnd end = node.links.get(link);
         if (end == null || end.state != state) {
             throw host.misuse(
                     node,

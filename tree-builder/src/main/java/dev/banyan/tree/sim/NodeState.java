@@ -23,13 +23,13 @@ final class NodeState {
     final LinkTable links = new LinkTable();
     long nextAcceptedLink = -1;
     long bufferedBytes;
-    final List<LinkEnd> touched = new ArrayList<>(4);
+    final List<SimLinkEnd> touched = new ArrayList<>(4);
 
     /** The links with a message that waits for the uplink, in the order of their turns. */
-    final ArrayDeque<LinkEnd> uplinkTurns = new ArrayDeque<>(4);
+    final ArrayDeque<SimLinkEnd> uplinkTurns = new ArrayDeque<>(4);
 
     @Nullable
-    LinkEnd uplinkServes;
+    SimLinkEnd uplinkServes;
 
     /** Wakes since the virtual time last moved; bounded, because more mean that the process waits for the past. */
     int wakesAtOnce;

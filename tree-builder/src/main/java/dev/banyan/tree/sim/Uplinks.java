@@ -36,7 +36,7 @@ final class Uplinks {
     }
 
     /** The link's first message waits for its turn. */
-    void enqueue(LinkEnd end) {
+    void enqueue(SimLinkEnd end) {
         end.node.uplinkTurns.add(end);
         if (end.node.uplinkServes == null) {
             serveNext(end.node);
@@ -45,7 +45,7 @@ final class Uplinks {
 
     void serveNext(NodeState node) {
         node.uplinkServes = null;
-        LinkEnd next = node.uplinkTurns.poll();
+        SimLinkEnd next = node.uplinkTurns.poll();
         // Links that ended while they waited have nothing to send.
         while (next != null && next.unsent.isEmpty()) {
             next.waitsForUplink = false;

@@ -43,7 +43,7 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
             })
     void messagesKnowHowLongTheirNumbersAre(long number) {
         for (long near : new long[] {number, -number, -number - 1}) {
-            messagesKnowHowLongTheyAre(new AttachMessage.Beacon(near, 0, (int) near));
+            messagesKnowHowLongTheyAre(new AttachMessage.RootHeartbeat(near, 0, (int) near));
         }
     }
 
@@ -62,7 +62,7 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
     @Test
     void refusesMoreBytesThanAllowed() {
         byte[] long_ = CborCodec.ofTreeMessages(1 << 20)
-                .encode(new AttachMessage.RescuePlan(Collections.nCopies(
+                .encode(new AttachMessage.FailoverPlan(Collections.nCopies(
                         5000,
                         new AttachMessage.Assignment(
                                 new NodeId("a", 1, "h:1"), new NodeId("b", 1, "h:2"), Optional.of("h:3")))));

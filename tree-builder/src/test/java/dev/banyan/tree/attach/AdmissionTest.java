@@ -187,7 +187,7 @@ class AdmissionTest {
     @Test
     void aSiblingWhomThePlanSendsHereIsTakenBeforeThisNodeIsAttachedAgainButNotForLong() {
         Stand stand = Stand.attached(4);
-        stand.receive("p", new AttachMessage.RescuePlan(List.of(new Assignment(id("s"), Stand.ME, "me:1"))));
+        stand.receive("p", new AttachMessage.FailoverPlan(List.of(new Assignment(id("s"), Stand.ME, "me:1"))));
         stand.tell(new Input.LinkClosed(id("p"), "process gone", true));
         stand.pass(stand.settings.beaconTimeout().toMillis() + 100);
         assertThat(stand.attachment.isAttached()).isFalse();
@@ -210,7 +210,7 @@ class AdmissionTest {
         Stand stand = Stand.root(2);
         stand.adopt("a", 10 * MILLI);
         stand.adopt("b", 10 * MILLI);
-        Certificate below = new Certificate(Stand.member("orphan"), 1, Optional.of(id("a")), false, false);
+        MembershipRecord below = new MembershipRecord(Stand.member("orphan"), 1, Optional.of(id("a")), false, false);
         stand.receive("a", new AttachMessage.Report(List.of(below), 3, 3, Stand.origin()));
         return stand;
     }

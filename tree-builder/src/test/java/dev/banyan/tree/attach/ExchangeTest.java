@@ -163,7 +163,7 @@ class ExchangeTest {
         stand.answerProbes("p");
         stand.receive("p", new AttachAccepted(stand.requestTo("p").sequence(), 7, "p:1", certain(10 * MILLI)));
         stand.tell(new Input.LinkOpened(id("p")));
-        stand.receive("p", Stand.lineage("old", "old", "p"));
+        stand.receive("p", Stand.ancestorPath("old", "old", "p"));
         stand.beacon("p");
         stand.adopt("k", 10 * MILLI);
         stand.adopt("l", 10 * MILLI);

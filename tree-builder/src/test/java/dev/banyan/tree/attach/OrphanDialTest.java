@@ -17,7 +17,7 @@ class OrphanDialTest {
         Stand stand = Stand.attached(4);
         stand.receive(
                 "p",
-                new AttachMessage.RescuePlan(
+                new AttachMessage.FailoverPlan(
                         List.of(new Assignment(id("s"), id("g"), "g:1"), new Assignment(Stand.ME, id("s"), "s:1"))));
         stand.tell(new Input.LinkClosed(id("p"), "process gone", true));
         return stand;

@@ -32,7 +32,7 @@ class ParentSearchTest {
         Stand stand = Stand.attached(4);
         stand.receive(
                 "p",
-                new AttachMessage.RescuePlan(
+                new AttachMessage.FailoverPlan(
                         List.of(new Assignment(id("s"), id("g"), ""), new Assignment(Stand.ME, id("s"), ""))));
         stand.tell(new Input.LinkClosed(id("p"), "process gone", true));
         assertThat(stand.requestTo("s").urgency()).isEqualTo(Urgency.ORPHAN);

@@ -63,12 +63,12 @@ class PlaceChangesTest {
         stand.tell(new Input.LinkClosed(id("x"), "refused", false));
         stand.passUnderBeacon(stand.settings.reportInterval().toMillis() + 100, "p");
 
-        assertThat(stand.last(AttachMessage.Report.class, "p").orElseThrow().certificates())
+        assertThat(stand.last(AttachMessage.Report.class, "p").orElseThrow().memberRecords())
                 .singleElement()
-                .satisfies(certificate -> {
-                    assertThat(certificate.member().id()).isEqualTo(Stand.ME);
-                    assertThat(certificate.parent()).contains(id("p"));
-                    assertThat(certificate.attachNumber()).isGreaterThan(claimed);
+                .satisfies(memberRecord -> {
+                    assertThat(memberRecord.member().id()).isEqualTo(Stand.ME);
+                    assertThat(memberRecord.parent()).contains(id("p"));
+                    assertThat(memberRecord.attachNumber()).isGreaterThan(claimed);
                 });
     }
 
@@ -76,7 +76,7 @@ class PlaceChangesTest {
     void aChildThatStayedIsTakenFromTheRosterWhenItGoesThough() {
         Stand root = Stand.root(4);
         root.adopt("c", 1_000_000);
-        Certificate newer = new Certificate(Stand.member("c"), 9, Optional.of(Stand.ME), false, false);
+        MembershipRecord newer = new MembershipRecord(Stand.member("c"), 9, Optional.of(Stand.ME), false, false);
         root.receive("c", new AttachMessage.Report(List.of(newer), 4, 4, Stand.origin()));
         root.effects.clear();
 

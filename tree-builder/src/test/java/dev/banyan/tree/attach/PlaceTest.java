@@ -23,11 +23,11 @@ class PlaceTest {
     private void follow(String root, String... path) {
         String parent = path[path.length - 1];
         place.follow(id(parent), "", 20 * MILLI, Stand.position(root, 10 * MILLI, 1));
-        place.lineage(Stand.lineage(root, path));
+        place.ancestorPath(Stand.ancestorPath(root, path));
     }
 
     private boolean beacon(long number) {
-        return place.beacon(new AttachMessage.Beacon(number, 10 * MILLI, 0));
+        return place.beacon(new AttachMessage.RootHeartbeat(number, 10 * MILLI, 0));
     }
 
     private void passMillis(long millis) {
@@ -79,7 +79,7 @@ class PlaceTest {
     @Test
     void aBeaconThatAHopHeldIsAsOldAsThat() {
         follow("old", "old");
-        place.beacon(new AttachMessage.Beacon(1, 10 * MILLI, timeout * MILLI));
+        place.beacon(new AttachMessage.RootHeartbeat(1, 10 * MILLI, timeout * MILLI));
         assertThat(place.isAttached()).isTrue();
         passMillis(1);
         assertThat(place.isAttached()).isFalse();
@@ -89,7 +89,7 @@ class PlaceTest {
     void theBeaconsOfAnotherRootCountAnew() {
         follow("old", "old");
         beacon(1000);
-        place.lineage(Stand.lineage("older", "older", "old"));
+        place.ancestorPath(Stand.ancestorPath("older", "older", "old"));
         assertThat(place.isAttached()).isFalse();
         assertThat(beacon(1)).isTrue();
     }
@@ -149,7 +149,7 @@ class PlaceTest {
         beacon(1);
         passMillis(timeout + 1);
         place.beaconLost();
-        place.lineage(Stand.lineage("older", "older", "old"));
+        place.ancestorPath(Stand.ancestorPath("older", "older", "old"));
         beacon(1);
         passMillis(timeout + 1);
         assertThat(place.isAttached()).isFalse();

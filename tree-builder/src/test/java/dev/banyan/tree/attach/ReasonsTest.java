@@ -83,7 +83,7 @@ class ReasonsTest {
     @Test
     void anOrphanTellsThatThePlanNamedItsParent() {
         Stand stand = Stand.attached(4);
-        stand.receive("p", new AttachMessage.RescuePlan(List.of(new Assignment(Stand.ME, id("s"), ""))));
+        stand.receive("p", new AttachMessage.FailoverPlan(List.of(new Assignment(Stand.ME, id("s"), ""))));
         stand.tell(new Input.LinkClosed(id("p"), "process gone", true));
         stand.grant("s");
         stand.tell(new Input.LinkOpened(id("s")));

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 class RootClaimsTest {
     private static final Member SELF = new Member(ME, new Rank(0, Stand.MY_AGE, ME), 4, "me:1");
 
-    /** Directly below the root "old", whose heir is the machine. */
-    private static Stand heir() {
+    /** Directly below the root "old", whose successor is the machine. */
+    private static Stand successor() {
         Stand stand = Stand.joining(4);
         stand.followParent("old");
-        stand.receive("old", new AttachMessage.Lineage(Stand.member("old"), Optional.of(SELF), List.of(id("old"))));
+        stand.receive(
+                "old", new AttachMessage.AncestorPath(Stand.member("old"), Optional.of(SELF), List.of(id("old"))));
         return stand;
     }
 
@@ -38,15 +39,15 @@ class RootClaimsTest {
     }
 
     @Test
-    void theHeirTakesOverAtOnceWhenTheRootsProcessIsGone() {
-        Stand stand = heir();
+    void theSuccessorTakesOverAtOnceWhenTheRootsProcessIsGone() {
+        Stand stand = successor();
         stand.tell(new Input.LinkClosed(id("old"), "process gone", true));
         assertThat(isRoot(stand)).isTrue();
     }
 
     @Test
     void theNewRootDoesNotJoinAMemberThatStillNamesTheDeadOne() {
-        Stand stand = heir();
+        Stand stand = successor();
         stand.tell(new Input.LinkClosed(id("old"), "process gone", true));
         stand.receive("late", new AttachMessage.RootReply(Stand.member("old")));
         assertThat(stand.indexOf(e -> e instanceof Effect.Send send && send.to().equals(id("late"))))
@@ -55,15 +56,15 @@ class RootClaimsTest {
 
     @Test
     void theNewRootJoinsTheOldOneThatSeemedDeadWhenThatSpeaks() {
-        Stand stand = heir();
+        Stand stand = successor();
         stand.tell(new Input.LinkClosed(id("old"), "process gone", true));
         stand.receive("old", new AttachMessage.RootProbe(Stand.member("old")));
         assertThat(stand.requestTo("old").subtreeSize()).isEqualTo(1);
     }
 
     @Test
-    void theHeirAsksTheRootWhenOnlyTheLinkIsGoneAndStepsBackIfItAnswers() {
-        Stand stand = heir();
+    void theSuccessorAsksTheRootWhenOnlyTheLinkIsGoneAndStepsBackIfItAnswers() {
+        Stand stand = successor();
         stand.tell(new Input.LinkClosed(id("old"), "cut", false));
         assertThat(isRoot(stand)).isFalse();
         stand.receive("old", new AttachMessage.ProbeReply(0, Stand.position("old", 0, 1)));
@@ -72,25 +73,26 @@ class RootClaimsTest {
     }
 
     @Test
-    void theHeirTakesOverWhenTheBeaconEndsAndTheRootDoesNotAnswer() {
-        Stand stand = heir();
+    void theSuccessorTakesOverWhenTheBeaconEndsAndTheRootDoesNotAnswer() {
+        Stand stand = successor();
         stand.pass(stand.settings.beaconTimeout().toMillis() * 2
                 + stand.settings.probeTimeout().toMillis());
         assertThat(isRoot(stand)).isTrue();
     }
 
     @Test
-    void theHeirTakesOverWhenAnAncestorSaysThatTheRootIsDead() {
+    void theSuccessorTakesOverWhenAnAncestorSaysThatTheRootIsDead() {
         Stand stand = Stand.attached(4);
         stand.receive(
-                "p", new AttachMessage.Lineage(Stand.member("old"), Optional.of(SELF), List.of(id("old"), id("p"))));
+                "p",
+                new AttachMessage.AncestorPath(Stand.member("old"), Optional.of(SELF), List.of(id("old"), id("p"))));
         stand.receive("p", new AttachMessage.Adrift(id("old"), true, 0));
         assertThat(isRoot(stand)).isTrue();
         assertThat(stand.closed("p")).isTrue();
     }
 
     @Test
-    void whoIsNotTheHeirDoesNotClaim() {
+    void whoIsNotTheSuccessorDoesNotClaim() {
         Stand stand = Stand.joining(4);
         stand.followParent("old");
         stand.tell(new Input.LinkClosed(id("old"), "process gone", true));
@@ -99,21 +101,21 @@ class RootClaimsTest {
     }
 
     @Test
-    void theHeirOfARootThatLeavesTakesOverAtOnce() {
-        Stand stand = heir();
+    void theSuccessorOfARootThatLeavesTakesOverAtOnce() {
+        Stand stand = successor();
         stand.receive("old", new AttachMessage.Abdicated(1));
         assertThat(isRoot(stand)).isTrue();
     }
 
     @Test
     void anAbdicationOfSomebodyElseIsIgnored() {
-        Stand stand = heir();
+        Stand stand = successor();
         stand.receive("stranger", new AttachMessage.Abdicated(1));
         assertThat(isRoot(stand)).isFalse();
     }
 
     @Test
-    void aRootThatLeavesTellsItsHeirAndWaitsForItsChildren() {
+    void aRootThatLeavesTellsItsSuccessorAndWaitsForItsChildren() {
         Stand stand = Stand.root(4);
         stand.adopt("kid", 10 * MILLI);
         stand.pass(stand.settings.beaconInterval().toMillis() + 1);
@@ -160,7 +162,7 @@ class RootClaimsTest {
     @Test
     void twoThatAdoptedEachOtherPartWhenTheyFindThemselvesInTheirOwnPath() {
         Stand stand = Stand.attached(4);
-        stand.receive("p", Stand.lineage("old", "old", "me", "p"));
+        stand.receive("p", Stand.ancestorPath("old", "old", "me", "p"));
         assertThat(stand.closed("p")).isTrue();
         assertThat(stand.told(e -> e instanceof TreeEvent.Orphaned o && o.cause() == TreeEvent.Cause.CYCLE))
                 .isTrue();

@@ -76,7 +76,7 @@ final class Stand {
         answerProbes(parent);
         grant(parent);
         tell(new Input.LinkOpened(id(parent)));
-        receive(parent, lineage("old", "old", parent));
+        receive(parent, ancestorPath("old", "old", parent));
         beacon(parent);
     }
 
@@ -125,15 +125,15 @@ final class Stand {
         return Coordinate.origin(settings().coordinate().dimensions(), 1e-5, 1.5);
     }
 
-    static AttachMessage.Lineage lineage(String root, String... path) {
-        return new AttachMessage.Lineage(
+    static AttachMessage.AncestorPath ancestorPath(String root, String... path) {
+        return new AttachMessage.AncestorPath(
                 member(root),
                 Optional.empty(),
                 List.of(path).stream().map(Stand::id).toList());
     }
 
     void beacon(String parent) {
-        receive(parent, new AttachMessage.Beacon(++beaconNumber, 10 * MILLI, 0));
+        receive(parent, new AttachMessage.RootHeartbeat(++beaconNumber, 10 * MILLI, 0));
     }
 
     AttachMessage.AttachRequest request(String child, Urgency urgency, int subtreeSize, Optional<NodeId> displaces) {

@@ -27,7 +27,7 @@ class JoinTest {
     @Test
     void formsTheHierarchyAloneAsRendezvous() {
         Solo alone = Solo.rendezvous();
-        assertThat(alone.nice.clusters()).containsExactly(new Roster(0, 0, ME, List.of(ME)));
+        assertThat(alone.nice.clusters()).containsExactly(new ClusterRoster(0, 0, ME, List.of(ME)));
         assertThat(alone.sent).isEmpty();
     }
 
@@ -57,7 +57,7 @@ class JoinTest {
     @Test
     void isInWhenTheLeaderNamesIt() {
         Solo member = Solo.under(A, List.of(A, B, ME), Optional.empty());
-        assertThat(member.nice.clusters()).containsExactly(new Roster(0, 1, A, List.of(A, B, ME)));
+        assertThat(member.nice.clusters()).containsExactly(new ClusterRoster(0, 1, A, List.of(A, B, ME)));
     }
 
     @Test

@@ -22,7 +22,7 @@ class LeadershipTest {
     void followsALeaderOfANewerTerm() {
         Solo solo = Solo.under(A, FOUR, Optional.empty());
         solo.lead(C, 0, 2, FOUR, Optional.empty());
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 2, C, FOUR));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 2, C, FOUR));
     }
 
     @Test
@@ -40,17 +40,17 @@ class LeadershipTest {
         Solo solo = Solo.rendezvous();
         solo.receive(X, new NiceMessage.JoinCluster(0));
         solo.lead(A, 0, 5, List.of(A, ME), Optional.empty());
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 5, A, List.of(A, ME)));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 5, A, List.of(A, ME)));
         assertThat(solo.sentTo(A)).contains(new NiceMessage.MergeRequest(0, 0, List.of(X)));
     }
 
     @Test
     void takesOverTheWholeStackByATransfer() {
-        Roster above = new Roster(1, 1, A, List.of(A, X));
+        ClusterRoster above = new ClusterRoster(1, 1, A, List.of(A, X));
         Solo solo = Solo.under(A, FOUR, Optional.of(above));
-        Roster one = new Roster(0, 2, ME, FOUR);
-        Roster two = new Roster(1, 2, ME, List.of(ME, X));
-        Roster three = new Roster(2, 4, Y, List.of(Y));
+        ClusterRoster one = new ClusterRoster(0, 2, ME, FOUR);
+        ClusterRoster two = new ClusterRoster(1, 2, ME, List.of(ME, X));
+        ClusterRoster three = new ClusterRoster(2, 4, Y, List.of(Y));
         solo.receive(A, new NiceMessage.LeaderTransfer(List.of(one, two), Optional.of(three)));
         assertThat(solo.nice.clusters()).containsExactly(one, two);
         assertThat(solo.sentTo(Y)).contains(new NiceMessage.JoinCluster(2));
@@ -61,7 +61,7 @@ class LeadershipTest {
     @Test
     void ignoresATransferFromSomebodyWhoDoesNotLeadIt() {
         Solo solo = Solo.under(A, FOUR, Optional.empty());
-        solo.receive(B, new NiceMessage.LeaderTransfer(List.of(new Roster(0, 9, ME, FOUR)), Optional.empty()));
+        solo.receive(B, new NiceMessage.LeaderTransfer(List.of(new ClusterRoster(0, 9, ME, FOUR)), Optional.empty()));
         assertThat(solo.nice.clusters().get(0).leader()).isEqualTo(A);
         assertThat(solo.nice.stats().outdated()).isEqualTo(1);
     }
@@ -81,8 +81,8 @@ class LeadershipTest {
             solo.beat(C, 0, 90_000, 40_000, 0, 100_000);
         }
         assertThat(solo.last(NiceMessage.LeaderTransfer.class).led())
-                .containsExactly(new Roster(0, 1, B, List.of(A, B, C, ME)));
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 0, B, List.of(A, B, C, ME)));
+                .containsExactly(new ClusterRoster(0, 1, B, List.of(A, B, C, ME)));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 0, B, List.of(A, B, C, ME)));
     }
 
     @Test
@@ -113,7 +113,7 @@ class LeadershipTest {
         solo.beat(C, 0, 90_000, 45_000, 0, 50_000);
         solo.handle(new Input.LeaveRequested());
         assertThat(solo.last(NiceMessage.LeaderTransfer.class).led())
-                .containsExactly(new Roster(0, 1, B, List.of(A, B, C)));
+                .containsExactly(new ClusterRoster(0, 1, B, List.of(A, B, C)));
         assertThat(solo.sentTo(A)).contains(new NiceMessage.Remove(0));
         assertThat(solo.nice.nextWakeNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(solo.nice.clusters()).isEmpty();

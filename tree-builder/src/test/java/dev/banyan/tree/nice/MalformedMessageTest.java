@@ -39,8 +39,10 @@ class MalformedMessageTest {
                 new NiceMessage.LeaderHeartBeat(good, 1, tooMany, Optional.empty()),
                 new NiceMessage.LeaderHeartBeat(good, 1, List.of(X, A), Optional.empty()),
                 new NiceMessage.LeaderHeartBeat(good, 1, List.of(A, A), Optional.empty()),
-                new NiceMessage.LeaderHeartBeat(good, 1, List.of(A), Optional.of(new Roster(3, 1, A, List.of(A)))),
-                new NiceMessage.LeaderHeartBeat(good, 1, List.of(A), Optional.of(new Roster(1, 1, A, List.of()))),
+                new NiceMessage.LeaderHeartBeat(
+                        good, 1, List.of(A), Optional.of(new ClusterRoster(3, 1, A, List.of(A)))),
+                new NiceMessage.LeaderHeartBeat(
+                        good, 1, List.of(A), Optional.of(new ClusterRoster(1, 1, A, List.of()))),
                 new NiceMessage.Query(1, -2),
                 new NiceMessage.QueryReply(1, 99, A, List.of(A)),
                 new NiceMessage.QueryReply(1, NiceMessage.TOP, A, List.of(A)),
@@ -50,7 +52,7 @@ class MalformedMessageTest {
                 new NiceMessage.Remove(1000),
                 new NiceMessage.LeaderTransfer(List.of(), Optional.empty()),
                 new NiceMessage.LeaderTransfer(
-                        List.of(new Roster(0, 1, ME, List.of(ME)), new Roster(2, 1, ME, List.of(ME))),
+                        List.of(new ClusterRoster(0, 1, ME, List.of(ME)), new ClusterRoster(2, 1, ME, List.of(ME))),
                         Optional.empty()),
                 new NiceMessage.MergeRequest(0, 1, tooMany),
                 new NiceMessage.MergeRequest(0, 1, List.of()),
@@ -67,7 +69,7 @@ class MalformedMessageTest {
     @MethodSource("malformed")
     void isIgnoredAndCounted(NiceMessage message) {
         Solo solo = Solo.under(A, List.of(A, B, ME), Optional.empty());
-        List<Roster> before = solo.nice.clusters();
+        List<ClusterRoster> before = solo.nice.clusters();
         List<Effect> effects = solo.nice.handle(solo.now, new Input.Received(A, message));
         assertThat(effects).isEmpty();
         assertThat(solo.nice.stats().malformed()).isEqualTo(1);

@@ -53,7 +53,7 @@ class NiceSimulationTest {
             NiceWorld world = settled(seed, 64);
             world.run(Duration.ofSeconds(60));
             world.settle(Duration.ofSeconds(10));
-            List<List<Roster>> before =
+            List<List<ClusterRoster>> before =
                     world.nodes.stream().map(n -> n.nice.clusters()).toList();
             world.run(Duration.ofSeconds(60));
             assertThat(world.nodes.stream().map(n -> n.nice.clusters()).toList())

@@ -80,16 +80,16 @@ final class NiceWorld extends CoreWorld<NiceWorld.Node> {
     /** Breaches of the invariants of NICE among the living, seen from outside. */
     List<String> violations() {
         List<String> found = new ArrayList<>();
-        TreeMap<Integer, TreeMap<NodeId, Roster>> led = new TreeMap<>();
+        TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> led = new TreeMap<>();
         TreeSet<NodeId> living = new TreeSet<>();
         TreeMap<Integer, TreeSet<NodeId>> inLayer = new TreeMap<>();
         for (Node node : alive()) {
             living.add(node.id);
-            List<Roster> clusters = node.nice.clusters();
+            List<ClusterRoster> clusters = node.nice.clusters();
             if (clusters.isEmpty()) {
                 found.add(node.id + " is in no cluster");
             }
-            for (Roster roster : clusters) {
+            for (ClusterRoster roster : clusters) {
                 inLayer.computeIfAbsent(roster.layer(), l -> new TreeSet<>()).add(node.id);
                 if (roster.leader().equals(node.id)) {
                     led.computeIfAbsent(roster.layer(), l -> new TreeMap<>()).put(node.id, roster);
@@ -100,8 +100,9 @@ final class NiceWorld extends CoreWorld<NiceWorld.Node> {
         }
         int top = led.isEmpty() ? -1 : led.lastKey();
         for (Node node : alive()) {
-            for (Roster roster : node.nice.clusters()) {
-                Roster truth = led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
+            for (ClusterRoster roster : node.nice.clusters()) {
+                ClusterRoster truth =
+                        led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
                 if (truth == null) {
                     found.add(node.id + " follows " + roster.leader() + " in layer " + roster.layer()
                             + ", who leads nothing there");

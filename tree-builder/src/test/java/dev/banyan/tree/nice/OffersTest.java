@@ -29,7 +29,7 @@ class OffersTest {
 
     @Test
     void offersTheLeadersOfTheSuperCluster() {
-        Solo solo = Solo.under(A, List.of(A, ME), Optional.of(new Roster(1, 1, A, List.of(A, X))));
+        Solo solo = Solo.under(A, List.of(A, ME), Optional.of(new ClusterRoster(1, 1, A, List.of(A, X))));
         assertThat(solo.offered).extracting(Candidate::node).containsExactlyInAnyOrder(A, X);
     }
 

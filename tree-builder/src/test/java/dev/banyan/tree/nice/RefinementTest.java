@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RefinementTest {
-    private static final Optional<Roster> ABOVE = Optional.of(new Roster(1, 1, A, List.of(A, X)));
+    private static final Optional<ClusterRoster> ABOVE = Optional.of(new ClusterRoster(1, 1, A, List.of(A, X)));
 
     private static Solo run(List<NodeId> members, Duration toOther) {
         Solo solo = Solo.under(A, members, ABOVE);
@@ -44,7 +44,7 @@ class RefinementTest {
             solo.lead(A, 0, 1, List.of(A, B, C, ME), ABOVE);
         }
         solo.lead(X, 0, 0, List.of(ME, X), ABOVE);
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 0, X, List.of(ME, X)));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 0, X, List.of(ME, X)));
         assertThat(solo.sentTo(A)).contains(new NiceMessage.Remove(0));
         solo.lead(A, 0, 1, List.of(A, B, C, ME), ABOVE);
         assertThat(solo.nice.clusters().get(0).leader())
@@ -69,12 +69,12 @@ class RefinementTest {
     void probesAtEveryBeatWhileAnAlternativeIsNew() {
         Solo solo = run(List.of(A, B, ME), Duration.ofMillis(60));
         solo.rtts.put(C, Duration.ofMillis(60));
-        Optional<Roster> more = Optional.of(new Roster(1, 1, A, List.of(A, C, X)));
+        Optional<ClusterRoster> more = Optional.of(new ClusterRoster(1, 1, A, List.of(A, C, X)));
         assertThat(probes(solo, 6, more)).hasSizeBetween(5, 8);
     }
 
     /** That it sends within so many seconds while its leader tells it of that super-cluster. */
-    private static List<NiceMessage.Probe> probes(Solo solo, int seconds, Optional<Roster> above) {
+    private static List<NiceMessage.Probe> probes(Solo solo, int seconds, Optional<ClusterRoster> above) {
         solo.sent.clear();
         for (int i = 0; i < seconds; i++) {
             solo.advance(Duration.ofSeconds(1));

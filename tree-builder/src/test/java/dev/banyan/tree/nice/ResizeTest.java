@@ -28,7 +28,7 @@ class ResizeTest {
         Solo solo = Solo.rendezvous();
         solo.receive(X, new NiceMessage.JoinCluster(0));
         assertThat(solo.last(NiceMessage.LeaderHeartBeat.class).members()).containsExactly(ME, X);
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 0, ME, List.of(ME, X)));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 0, ME, List.of(ME, X)));
     }
 
     @Test
@@ -113,6 +113,6 @@ class ResizeTest {
     void takesTheMembersOfAMergeUnderANewerTerm() {
         Solo solo = Solo.rendezvous();
         solo.receive(X, new NiceMessage.MergeRequest(0, 7, List.of(A, X)));
-        assertThat(solo.nice.clusters()).containsExactly(new Roster(0, 8, ME, List.of(A, ME, X)));
+        assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 8, ME, List.of(A, ME, X)));
     }
 }

@@ -54,7 +54,7 @@ final class Solo {
     }
 
     /** The member is in the layer 0 cluster of that leader, who is the rendezvous. */
-    static Solo under(NodeId leader, List<NodeId> members, Optional<Roster> above) {
+    static Solo under(NodeId leader, List<NodeId> members, Optional<ClusterRoster> above) {
         Solo solo = new Solo();
         members.forEach(m -> solo.rtts.putIfAbsent(m, Duration.ofMillis(50)));
         above.ifPresent(r -> r.members().forEach(m -> solo.rtts.putIfAbsent(m, Duration.ofMillis(50))));
@@ -67,7 +67,7 @@ final class Solo {
     }
 
     /** A leader beats with a list. */
-    void lead(NodeId leader, int layer, long term, List<NodeId> members, Optional<Roster> above) {
+    void lead(NodeId leader, int layer, long term, List<NodeId> members, Optional<ClusterRoster> above) {
         receive(leader, new NiceMessage.LeaderHeartBeat(pulse(layer, 0, -1, 0, List.of()), term, members, above));
     }
 

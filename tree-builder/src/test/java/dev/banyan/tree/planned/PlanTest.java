@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PlanTest {
     private final PlanState state =
             new PlanState(Samples.member("planner", 0, 2), Samples.DEFAULTS, new SplittableRandom(1));
-    private final Roster roster = new Roster(state);
+    private final PlanRoster roster = new PlanRoster(state);
     private final Plan plan = new Plan(Samples.DEFAULTS);
 
     private void here(String name, int age, int slots, int millis) {
@@ -29,7 +29,7 @@ class PlanTest {
 
     private SortedMap<NodeId, List<NodeId>> childrenByParent() {
         TreeMap<NodeId, List<NodeId>> children = new TreeMap<>();
-        for (Roster.Entry entry : roster.entries()) {
+        for (PlanRoster.Entry entry : roster.entries()) {
             plan.of(entry.id)
                     .parent()
                     .ifPresent(parent -> children.computeIfAbsent(parent, p -> new ArrayList<>())
@@ -55,7 +55,7 @@ class PlanTest {
         }
         assertThat(plan.renew(roster)).isZero();
         childrenByParent().forEach((parent, children) -> {
-            Roster.Entry entry = roster.find(parent);
+            PlanRoster.Entry entry = roster.find(parent);
             assertThat(entry).isNotNull();
             assertThat(children).hasSizeLessThanOrEqualTo(entry.member.slots());
         });
@@ -85,7 +85,7 @@ class PlanTest {
         aLineOf(30, 2);
         plan.renew(roster);
         int asked = 0;
-        for (Roster.Entry entry : roster.entries()) {
+        for (PlanRoster.Entry entry : roster.entries()) {
             Place place = plan.of(entry.id);
             if (place.parent().isPresent()) {
                 plan.of(place.parent().get())

@@ -2,7 +2,7 @@ package dev.banyan.bench.live.fanout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.Member;
+import dev.banyan.bench.live.member.BenchMember;
 import dev.banyan.bench.live.member.Outgoing;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class BanyanPeer implements Peer {
     private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
 
-    private @Nullable Member member;
+    private @Nullable BenchMember member;
     private @Nullable Seat seat;
     private @Nullable Receiver receiver;
     private @Nullable Publisher<byte[]> publisher;
@@ -31,7 +31,7 @@ public final class BanyanPeer implements Peer {
     public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) {
         this.seat = seat;
         this.receiver = receiver;
-        member = Member.start(
+        member = BenchMember.start(
                 "node-" + seat.index(),
                 seat.publishes() ? List.of() : List.of("127.0.0.1:" + seat.port()),
                 Map.of(
@@ -47,10 +47,10 @@ public final class BanyanPeer implements Peer {
 
     @Override
     public void connect(List<JsonNode> all) {
-        Member own = Objects.requireNonNull(member);
+        BenchMember own = Objects.requireNonNull(member);
         if (Objects.requireNonNull(seat).publishes()) {
             publisher = own.topic().publisher();
-            Member.await(publisher.awaitSubscribers(all.size() - 1, AUDIENCE_TIME), "waiting for subscribers");
+            BenchMember.await(publisher.awaitSubscribers(all.size() - 1, AUDIENCE_TIME), "waiting for subscribers");
             outgoing = new Outgoing(publisher);
         } else {
             own.subscribe(SubscribeOptions.latest(), this::received);

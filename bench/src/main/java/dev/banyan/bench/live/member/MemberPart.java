@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberPart implements Part {
     private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
 
-    private @Nullable Member member;
+    private @Nullable BenchMember member;
     private @Nullable Publisher<byte[]> publisher;
     private @Nullable Thread sender;
     private volatile boolean stopped;
@@ -66,7 +66,7 @@ public final class MemberPart implements Part {
             }
             case "subscribe" -> member().subscribe(SubscribeOptions.latest(), this::received);
             case "audience" ->
-                Member.await(
+                BenchMember.await(
                         publisher().awaitSubscribers(details.path("count").asInt(), AUDIENCE_TIME),
                         "waiting for subscribers");
             case "send" -> send(details.path("size").asInt());
@@ -79,10 +79,10 @@ public final class MemberPart implements Part {
         return Wire.object();
     }
 
-    private static Member start(JsonNode details) {
+    private static BenchMember start(JsonNode details) {
         Map<String, Object> settings = new LinkedHashMap<>();
         details.path("settings").properties().forEach(each -> settings.put(each.getKey(), plain(each.getValue())));
-        return Member.start(
+        return BenchMember.start(
                 details.path("name").asText(), List.of(Wire.as(details.path("seeds"), String[].class)), settings);
     }
 
@@ -133,7 +133,7 @@ public final class MemberPart implements Part {
     }
 
     /** The node, once started; for parts that do more with it. */
-    public Member member() {
+    public BenchMember member() {
         if (member == null) {
             throw new IllegalStateException("not started");
         }

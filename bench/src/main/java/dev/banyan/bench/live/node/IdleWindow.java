@@ -46,22 +46,22 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
      *
      * @param names of threads, as far as they are known
      */
-    List<NodeFigures.Threads> busiest(Map<Long, String> names) {
+    List<NodeCosts.Threads> busiest(Map<Long, String> names) {
         Map<String, List<ThreadWork>> kinds = new TreeMap<>();
         threads.forEach((thread, work) -> kinds.computeIfAbsent(
                         kind(names.getOrDefault(thread, UNKNOWN)), any -> new ArrayList<>())
                 .add(work));
         return kinds.entrySet().stream()
                 .map(kind -> figures(kind.getKey(), kind.getValue()))
-                .sorted(Comparator.comparingDouble(NodeFigures.Threads::wakeUpsPerSecond)
+                .sorted(Comparator.comparingDouble(NodeCosts.Threads::wakeUpsPerSecond)
                         .reversed())
                 .limit(SHOWN_THREADS)
                 .toList();
     }
 
-    private NodeFigures.Threads figures(String name, List<ThreadWork> all) {
+    private NodeCosts.Threads figures(String name, List<ThreadWork> all) {
         ThreadWork work = all.stream().reduce(ThreadWork.NONE, ThreadWork::plus);
-        return new NodeFigures.Threads(
+        return new NodeCosts.Threads(
                 name,
                 all.size(),
                 Summary.round(work.wakeUps() / seconds, DIGITS),

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 
 /** Measures what a node costs, one contestant after the other. */
 public final class NodeBench {
-    private final NodeOptions options;
+    private final NodeBenchOptions options;
     private final Watcher watcher;
-    private final Map<String, NodeFigures> contestants = new LinkedHashMap<>();
+    private final Map<String, NodeCosts> contestants = new LinkedHashMap<>();
     private final Map<String, CommandCost> commands = new LinkedHashMap<>();
 
     /** @param watcher told of the progress, on the thread of {@link #run} */
-    public NodeBench(NodeOptions options, Watcher watcher) {
+    public NodeBench(NodeBenchOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
@@ -63,11 +63,11 @@ public final class NodeBench {
         Optional<String> obstacle = contestant.obstacle();
         if (obstacle.isPresent()) {
             watcher.note(contestant.label() + " is skipped: " + obstacle.get());
-            contestants.put(contestant.label(), NodeFigures.failed("skipped: " + obstacle.get()));
+            contestants.put(contestant.label(), NodeCosts.failed("skipped: " + obstacle.get()));
             return;
         }
         int done = contestants.size();
-        try (Turn turn = new Turn(
+        try (NodeTurn turn = new NodeTurn(
                 contestant,
                 options,
                 installation,
@@ -81,12 +81,12 @@ public final class NodeBench {
             }
             String why = e instanceof IOException ? e.toString() : String.valueOf(e.getMessage());
             watcher.note(contestant.label() + " failed: " + why);
-            contestants.put(contestant.label(), NodeFigures.failed(why));
+            contestants.put(contestant.label(), NodeCosts.failed(why));
         }
     }
 
     /** What is known of the members stays if nobody can ask them. */
-    private void ask(Turn turn) throws IOException {
+    private void ask(NodeTurn turn) throws IOException {
         for (Map.Entry<String, List<String>> command : turn.questions().entrySet()) {
             try {
                 commands.put(command.getKey(), CommandCost.of(options.commands(), command.getValue()));

@@ -18,7 +18,7 @@ public record NodeReport(
         int nodes,
         double settlingSeconds,
         double idleSeconds,
-        Map<String, NodeFigures> contestants,
+        Map<String, NodeCosts> contestants,
         Map<String, CommandCost> commands,
         Machine machine) {
     public NodeReport {

@@ -3,7 +3,7 @@ package dev.banyan.bench.live.overload;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.Member;
+import dev.banyan.bench.live.member.BenchMember;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.SubscribeOptions;
@@ -30,7 +30,7 @@ public final class CrowdPart implements Part {
     private static final int AT_ONCE = 10;
 
     private final ExecutorService starters = Executors.newFixedThreadPool(AT_ONCE);
-    private final List<Member> members = new ArrayList<>();
+    private final List<BenchMember> members = new ArrayList<>();
     private final AtomicLong messages = new AtomicLong();
     private final AtomicLong gaps = new AtomicLong();
     /** What a subscriber takes for a message. */
@@ -54,11 +54,11 @@ public final class CrowdPart implements Part {
                 .withSlowPolicy(SlowPolicy.valueOf(details.path("policy").asText()));
         int count = details.path("count").asInt();
         for (int i = 0; i < count; i += AT_ONCE) {
-            List<CompletableFuture<Member>> coming = IntStream.range(i, Math.min(count, i + AT_ONCE))
+            List<CompletableFuture<BenchMember>> coming = IntStream.range(i, Math.min(count, i + AT_ONCE))
                     .mapToObj(number -> CompletableFuture.supplyAsync(() -> start(number, details), starters))
                     .toList();
-            for (CompletableFuture<Member> each : coming) {
-                Member member = Member.await(each, "starting a child");
+            for (CompletableFuture<BenchMember> each : coming) {
+                BenchMember member = BenchMember.await(each, "starting a child");
                 members.add(member);
                 member.subscribe(options, this::received);
             }
@@ -66,8 +66,8 @@ public final class CrowdPart implements Part {
         return Wire.object();
     }
 
-    private static Member start(int number, JsonNode details) {
-        Member member = Member.start(
+    private static BenchMember start(int number, JsonNode details) {
+        BenchMember member = BenchMember.start(
                 details.path("prefix").asText() + "-" + number,
                 List.of(details.path("seed").asText()),
                 Map.of("banyan.light", true, "banyan.link.shared", true, "banyan.tree.fan-out", 0));
@@ -95,6 +95,6 @@ public final class CrowdPart implements Part {
     @Override
     public void close() {
         starters.shutdown();
-        members.forEach(Member::close);
+        members.forEach(BenchMember::close);
     }
 }

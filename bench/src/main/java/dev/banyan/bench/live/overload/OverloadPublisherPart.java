@@ -48,7 +48,7 @@ public final class OverloadPublisherPart implements Part {
     private void flood(int size, int audience) {
         Publisher<byte[]> publisher = node.member().topic().publisher();
         node.member();
-        dev.banyan.bench.live.member.Member.await(
+        dev.banyan.bench.live.member.BenchMember.await(
                 publisher.awaitSubscribers(audience, AUDIENCE_TIME), "waiting for subscribers");
         memory = new MemoryWatch();
         Loopback.daemon("flood", () -> publish(publisher, size));

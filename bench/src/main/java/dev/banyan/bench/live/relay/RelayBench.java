@@ -42,7 +42,7 @@ public final class RelayBench {
      * @throws dev.banyan.bench.live.BenchException if it cannot be done
      */
     public RelayReport run() {
-        Map<RelayOptions.CellKey, Map<String, List<Turn>>> turns = new LinkedHashMap<>();
+        Map<RelayOptions.CellKey, Map<String, List<RelayTurn>>> turns = new LinkedHashMap<>();
         int most = options.cells().stream()
                 .mapToInt(RelayOptions.CellKey::fanOut)
                 .max()
@@ -70,8 +70,8 @@ public final class RelayBench {
         };
     }
 
-    private Map<String, List<Turn>> measure(RelayOptions.CellKey key, Map<String, Chain> chains) {
-        Map<String, List<Turn>> turns = new LinkedHashMap<>();
+    private Map<String, List<RelayTurn>> measure(RelayOptions.CellKey key, Map<String, Chain> chains) {
+        Map<String, List<RelayTurn>> turns = new LinkedHashMap<>();
         Duration warmUp = done == 0 ? FIRST_WARM_UP_MAX : NEXT_WARM_UP_MAX;
         for (Map.Entry<String, Chain> each : chains.entrySet()) {
             tell("warming up " + each.getKey());
@@ -85,7 +85,7 @@ public final class RelayBench {
             for (Map.Entry<String, Chain> each : chains.entrySet()) {
                 tell(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
                 Chain chain = each.getValue();
-                List<Turn> own = turns.computeIfAbsent(each.getKey(), any -> new ArrayList<>());
+                List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), any -> new ArrayList<>());
                 sending(chain, key.sizeBytes(), () -> own.add(window(chain)));
                 done++;
             }
@@ -102,14 +102,14 @@ public final class RelayBench {
         }
     }
 
-    private Turn window(Chain chain) {
+    private RelayTurn window(Chain chain) {
         Pause.of(WARM_UP);
         List<Reading> leavesBegin = PartFleet.askAll(chain.leaves(), "count", Wire.object(), PATIENCE);
         Reading relayBegin = chain.relay().reading(PATIENCE);
         Pause.of(options.window());
         List<Reading> leavesEnd = PartFleet.askAll(chain.leaves(), "count", Wire.object(), PATIENCE);
         Reading relayEnd = chain.relay().reading(PATIENCE);
-        return Turn.between(relayBegin, relayEnd, leavesBegin, leavesEnd);
+        return RelayTurn.between(relayBegin, relayEnd, leavesBegin, leavesEnd);
     }
 
     private void tell(String what) {

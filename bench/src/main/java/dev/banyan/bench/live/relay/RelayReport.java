@@ -54,7 +54,7 @@ public record RelayReport(
             @Nullable Summary cpuToNio) {}
 
     /** @param turns per cell and contestant, one per round */
-    static RelayReport of(RelayOptions options, Map<RelayOptions.CellKey, Map<String, List<Turn>>> turns) {
+    static RelayReport of(RelayOptions options, Map<RelayOptions.CellKey, Map<String, List<RelayTurn>>> turns) {
         List<Cell> cells = options.cells().stream()
                 .map(key -> cell(key, turns.getOrDefault(key, Map.of())))
                 .toList();
@@ -74,20 +74,22 @@ public record RelayReport(
                 .max(Double::compare);
     }
 
-    private static Cell cell(RelayOptions.CellKey key, Map<String, List<Turn>> turns) {
+    private static Cell cell(RelayOptions.CellKey key, Map<String, List<RelayTurn>> turns) {
         Map<String, Figures> contestants = new LinkedHashMap<>();
         turns.forEach((name, own) -> contestants.put(name, figures(own, turns.get(RelayOptions.NIO))));
         return new Cell(key.sizeBytes(), key.fanOut(), contestants);
     }
 
-    private static Figures figures(List<Turn> own, @Nullable List<Turn> nio) {
+    private static Figures figures(List<RelayTurn> own, @Nullable List<RelayTurn> nio) {
         return new Figures(
-                Summary.of(own.stream().map(Turn::cpuSecondsPerGb).toList()).rounded(DIGITS),
-                Summary.of(own.stream().map(Turn::megabytesPerSecond).toList()).rounded(0),
+                Summary.of(own.stream().map(RelayTurn::cpuSecondsPerGb).toList())
+                        .rounded(DIGITS),
+                Summary.of(own.stream().map(RelayTurn::megabytesPerSecond).toList())
+                        .rounded(0),
                 nio == null ? null : Summary.of(ratios(own, nio)).rounded(DIGITS));
     }
 
-    private static List<Double> ratios(List<Turn> own, List<Turn> nio) {
+    private static List<Double> ratios(List<RelayTurn> own, List<RelayTurn> nio) {
         return IntStream.range(0, own.size())
                 .mapToObj(round ->
                         own.get(round).cpuSecondsPerGb() / nio.get(round).cpuSecondsPerGb())

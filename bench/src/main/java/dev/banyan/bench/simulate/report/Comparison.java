@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.banyan.bench.simulate.SimulationFigures;
+import dev.banyan.bench.simulate.SimulationMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,7 @@ public final class Comparison {
             throw new IllegalArgumentException("it has no 'members' field; create it with --json");
         }
         JsonNode protocol = run.get("protocol");
-        earlier.put(name(members.intValue(), protocol == null ? NICE : protocol.asText()), FlatFigures.of(run));
+        earlier.put(name(members.intValue(), protocol == null ? NICE : protocol.asText()), FlatMetrics.of(run));
     }
 
     /**
@@ -51,15 +51,15 @@ public final class Comparison {
     }
 
     /** A line per figure that differs, and one about those that do not. */
-    public List<String> lines(List<SimulationFigures> runs) {
+    public List<String> lines(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>();
-        for (SimulationFigures run : runs) {
+        for (SimulationMetrics run : runs) {
             String name = name(run.members(), run.protocol());
             Map<String, JsonNode> before = earlier.get(name);
             if (before == null) {
                 lines.add(name + ": no earlier run with this size and protocol");
             } else {
-                lines.addAll(lines(name, before, FlatFigures.of(run)));
+                lines.addAll(lines(name, before, FlatMetrics.of(run)));
             }
         }
         return lines;

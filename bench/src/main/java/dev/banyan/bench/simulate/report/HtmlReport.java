@@ -1,9 +1,9 @@
 package dev.banyan.bench.simulate.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.simulate.MeshFigures;
-import dev.banyan.bench.simulate.PathFigures;
-import dev.banyan.bench.simulate.SimulationFigures;
+import dev.banyan.bench.simulate.MeshMetrics;
+import dev.banyan.bench.simulate.PathMetrics;
+import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.bench.simulate.SimulationRun;
 import dev.banyan.bench.simulate.SimulationRun.Point;
 import dev.banyan.bench.simulate.report.Plot.Axis;
@@ -120,33 +120,33 @@ public final class HtmlReport {
         plots.add(versusMembers(
                 "Stress, mean",
                 "copies per link",
-                SimulationFigures::stressMean,
-                PathFigures::stressMean,
-                MeshFigures::stressMean));
+                SimulationMetrics::stressMean,
+                PathMetrics::stressMean,
+                MeshMetrics::stressMean));
         plots.add(versusMembers(
                 "Stress, maximum",
                 "copies on the most stressed link",
-                SimulationFigures::stressMax,
-                PathFigures::stressMax,
-                MeshFigures::stressMax));
+                SimulationMetrics::stressMax,
+                PathMetrics::stressMax,
+                MeshMetrics::stressMax));
         plots.add(versusMembers(
                 "Maximum copies sent by one member",
                 "copies",
-                SimulationFigures::outDegreeMax,
-                PathFigures::outDegreeMax,
+                SimulationMetrics::outDegreeMax,
+                PathMetrics::outDegreeMax,
                 mesh -> null));
         plots.add(versusMembers(
                 "Stretch, 90th percentile",
                 "stretch",
-                SimulationFigures::stretchP90,
-                PathFigures::stretchP90,
-                MeshFigures::rdpP90));
+                SimulationMetrics::stretchP90,
+                PathMetrics::stretchP90,
+                MeshMetrics::rdpP90));
         Plot control = new Plot("Control traffic", MEMBERS, new Axis("bytes per member and second", false));
         for (String protocol : protocols()) {
-            control.curve("mean with " + protocol, points(protocol, SimulationFigures::controlBytesPerMemberPerSecond))
+            control.curve("mean with " + protocol, points(protocol, SimulationMetrics::controlBytesPerMemberPerSecond))
                     .curve(
                             "99th percentile with " + protocol,
-                            points(protocol, SimulationFigures::controlBytesPerSecondP99));
+                            points(protocol, SimulationMetrics::controlBytesPerSecondP99));
         }
         plots.add(control);
     }
@@ -155,9 +155,9 @@ public final class HtmlReport {
     private Plot versusMembers(
             String title,
             String unit,
-            Function<SimulationFigures, @Nullable Number> ofTree,
-            Function<PathFigures, @Nullable Number> ofNice,
-            Function<MeshFigures, @Nullable Number> ofMesh) {
+            Function<SimulationMetrics, @Nullable Number> ofTree,
+            Function<PathMetrics, @Nullable Number> ofNice,
+            Function<MeshMetrics, @Nullable Number> ofMesh) {
         Plot plot = new Plot(title, MEMBERS, new Axis(unit, false));
         for (String protocol : protocols()) {
             plot.curve(OURS + protocol, points(protocol, ofTree));
@@ -169,15 +169,15 @@ public final class HtmlReport {
     }
 
     private static @Nullable Number plainFigure(
-            SimulationFigures figures,
-            Function<PathFigures, @Nullable Number> ofNice,
-            Function<MeshFigures, @Nullable Number> ofMesh) {
-        PathFigures nice = figures.plainNice();
-        MeshFigures mesh = figures.mesh();
+            SimulationMetrics figures,
+            Function<PathMetrics, @Nullable Number> ofNice,
+            Function<MeshMetrics, @Nullable Number> ofMesh) {
+        PathMetrics nice = figures.plainNice();
+        MeshMetrics mesh = figures.mesh();
         return nice != null ? ofNice.apply(nice) : mesh != null ? ofMesh.apply(mesh) : null;
     }
 
-    private List<Point> points(String protocol, Function<SimulationFigures, @Nullable Number> figure) {
+    private List<Point> points(String protocol, Function<SimulationMetrics, @Nullable Number> figure) {
         List<Point> points = new ArrayList<>();
         for (SimulationRun run : runs) {
             Number y = figure.apply(run.figures());
@@ -213,9 +213,9 @@ public final class HtmlReport {
 
     private void table(StringBuilder page) {
         List<Map<String, JsonNode>> columns =
-                runs.stream().map(run -> FlatFigures.of(run.figures())).toList();
+                runs.stream().map(run -> FlatMetrics.of(run.figures())).toList();
         page.append("<div class=\"table\"><table>\n");
-        for (String name : FlatFigures.names(columns)) {
+        for (String name : FlatMetrics.names(columns)) {
             page.append("<tr><th>").append(Text.escaped(name)).append("</th>");
             for (Map<String, JsonNode> column : columns) {
                 JsonNode value = column.get(name);

@@ -25,8 +25,8 @@ class NodeBenchTest {
         }
     };
 
-    private static NodeOptions brief(int nodes, Contestant... contestants) {
-        return new NodeOptions(List.of(contestants), nodes, Duration.ZERO, Duration.ofMillis(200), 1);
+    private static NodeBenchOptions brief(int nodes, Contestant... contestants) {
+        return new NodeBenchOptions(List.of(contestants), nodes, Duration.ZERO, Duration.ofMillis(200), 1);
     }
 
     @Test
@@ -34,7 +34,7 @@ class NodeBenchTest {
     void tellsWhatANodeCostsAndNamesWhoIsLeftOut() {
         NodeReport report = new NodeBench(brief(1, Contestant.BANYAN, Contestant.JGROUPS), watcher).run();
 
-        NodeFigures node = report.contestants().get("banyan");
+        NodeCosts node = report.contestants().get("banyan");
         assertThat(node.failures()).isEmpty();
         assertThat(node.firstStartSeconds()).isPositive();
         assertThat(node.startSeconds()).as("of nodes that join the first one").isNull();
@@ -53,7 +53,7 @@ class NodeBenchTest {
 
     @Test
     void applicationsJoinEachOther() {
-        NodeFigures embedded = new NodeBench(brief(2, Contestant.EMBEDDED), watcher)
+        NodeCosts embedded = new NodeBench(brief(2, Contestant.EMBEDDED), watcher)
                 .run()
                 .contestants()
                 .get("embedded");
@@ -76,7 +76,8 @@ class NodeBenchTest {
         assertThatThrownBy(() -> brief(1, Contestant.BANYAN, Contestant.BANYAN))
                 .hasMessageContaining("without duplicates");
         assertThatThrownBy(() -> Contestant.of("smoke-signals")).hasMessageContaining("embedded");
-        assertThatThrownBy(() -> new NodeOptions(List.of(Contestant.BANYAN), 1, Duration.ZERO, Duration.ofMillis(5), 1))
+        assertThatThrownBy(() ->
+                        new NodeBenchOptions(List.of(Contestant.BANYAN), 1, Duration.ZERO, Duration.ofMillis(5), 1))
                 .hasMessage("--idle must be at least 100ms, was 5ms");
     }
 
@@ -90,7 +91,7 @@ class NodeBenchTest {
         assertThat(window.wakeUpsPerSecond()).isEqualTo(5.5);
         assertThat(window.busiest(Map.of(1L, "pool-7-worker-1", 2L, "pool-7-worker-2", 3L, "main")))
                 .containsExactly(
-                        new NodeFigures.Threads("pool-7-worker", 2, 5, 2), new NodeFigures.Threads("main", 1, 0.5, 0));
+                        new NodeCosts.Threads("pool-7-worker", 2, 5, 2), new NodeCosts.Threads("main", 1, 0.5, 0));
     }
 
     @Test

@@ -21,14 +21,14 @@ class RelayReportTest {
         return new RelayOptions(List.of(contestants), List.of(LARGE, SMALL), 3, Duration.ofSeconds(1));
     }
 
-    private static List<Turn> turns(double... cpuSecondsPerGb) {
+    private static List<RelayTurn> turns(double... cpuSecondsPerGb) {
         return java.util.stream.DoubleStream.of(cpuSecondsPerGb)
-                .mapToObj(cpu -> new Turn(cpu, 100))
+                .mapToObj(cpu -> new RelayTurn(cpu, 100))
                 .toList();
     }
 
-    private static Map<String, List<Turn>> cell(List<Turn> banyan, List<Turn> nio) {
-        Map<String, List<Turn>> cell = new LinkedHashMap<>();
+    private static Map<String, List<RelayTurn>> cell(List<RelayTurn> banyan, List<RelayTurn> nio) {
+        Map<String, List<RelayTurn>> cell = new LinkedHashMap<>();
         cell.put("banyan", banyan);
         cell.put("nio", nio);
         return cell;
@@ -66,7 +66,7 @@ class RelayReportTest {
 
     @Test
     void whatCameToTheRelayIsTheMeanOfItsLeavesOverItsOwnWindow() {
-        Turn turn = Turn.between(
+        RelayTurn turn = RelayTurn.between(
                 reading(10, 5, 0),
                 reading(14, 7, 0), // 4 s, 2 CPU s
                 List.of(reading(10, 0, 0), reading(10, 0, 0)),
@@ -78,7 +78,7 @@ class RelayReportTest {
 
     @Test
     void aWindowInWhichNothingCameIsAFailure() {
-        assertThatThrownBy(() -> Turn.between(
+        assertThatThrownBy(() -> RelayTurn.between(
                         reading(0, 0, 0), reading(1, 1, 0), List.of(reading(0, 0, 7)), List.of(reading(1, 0, 7))))
                 .isInstanceOf(BenchException.class);
     }

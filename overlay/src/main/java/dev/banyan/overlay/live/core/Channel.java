@@ -10,7 +10,7 @@ final class Channel {
     static final long NOTHING_SAID = -1;
 
     final PeerLink link;
-    final Stream stream;
+    final StreamState stream;
     /** What the peer takes from this node. */
     final Cursor out;
 
@@ -36,8 +36,8 @@ final class Channel {
     /** Since then it ignores it. */
     long ignoredNanos;
 
-    Position peerLow = Position.START;
-    Position peerLast = Position.START;
+    StreamPosition peerLow = StreamPosition.START;
+    StreamPosition peerLast = StreamPosition.START;
     long peerHave = NOTHING_SAID;
     /** What the peer was told that this node has. */
     long toldHave = NOTHING_SAID;
@@ -55,7 +55,7 @@ final class Channel {
     boolean reported;
 
     long least = Extent.NOBODY;
-    Position most = Position.START;
+    StreamPosition most = StreamPosition.START;
     int demoted;
     long watchedLeast;
     /** The floor does not wait for what is below this child. */
@@ -76,7 +76,7 @@ final class Channel {
         return link.isChild() && ownAlias != 0;
     }
 
-    Channel(PeerLink link, Stream stream) {
+    Channel(PeerLink link, StreamState stream) {
         this.link = link;
         this.stream = stream;
         this.out = new Cursor(stream, link, this);

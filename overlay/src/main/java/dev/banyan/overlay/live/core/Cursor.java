@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A reader of a stream's log: a neighbour to which it is sent, or a local subscription. */
 final class Cursor {
-    final Stream stream;
+    final StreamState stream;
     final Outlet outlet;
     /** The stream on the link, where the outlet is one. */
     final @Nullable Channel channel;
@@ -29,7 +29,7 @@ final class Cursor {
     /** Where it stood when the stream's stillness began to be watched. */
     long watchedOffset;
 
-    Cursor(Stream stream, Outlet outlet, @Nullable Channel channel) {
+    Cursor(StreamState stream, Outlet outlet, @Nullable Channel channel) {
         this.stream = stream;
         this.outlet = outlet;
         this.channel = channel;

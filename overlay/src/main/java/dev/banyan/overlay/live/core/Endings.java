@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
 /** How streams end: at the same byte everywhere, and what is remembered of them. */
 final class Endings {
     /** @param have what this node had of it */
-    private record Tombstone(Position have, Position last, EndCause cause, long sinceNanos) {}
+    private record Tombstone(StreamPosition have, StreamPosition last, EndCause cause, long sinceNanos) {}
 
     private final LiveState state;
-    private final Reports reports;
+    private final LiveReports reports;
     private final Receipts receipts;
     private final Subscribers subscribers;
-    private final Tellings tellings;
+    private final Announcer announcer;
     /** At the root: streams without a publisher that have not been ended, and since when. */
     private final TreeMap<StreamId, Long> missedSince = new TreeMap<>();
     /** In the order of their deaths. */
     private final LinkedHashMap<StreamId, Tombstone> tombstones = new LinkedHashMap<>();
 
-    Endings(LiveState state, Reports reports, Receipts receipts, Subscribers subscribers, Tellings tellings) {
+    Endings(LiveState state, LiveReports reports, Receipts receipts, Subscribers subscribers, Announcer announcer) {
         this.state = state;
         this.reports = reports;
         this.receipts = receipts;
         this.subscribers = subscribers;
-        this.tellings = tellings;
+        this.announcer = announcer;
     }
 
     /** The application closes its publisher: what it has said whole is all there is. */
-    void closed(Stream stream) {
+    void closed(StreamState stream) {
         if (stream.local && !stream.isEnded()) {
             end(stream, stream.last, EndCause.CLOSED, null);
         }
@@ -41,7 +41,7 @@ final class Endings {
      * comes from a root that missed it for a while. A child is told so; a parent will find the publisher in the next report.
      */
     void told(PeerLink from, LiveFrame.Ended ended) {
-        Stream stream = state.streams.get(ended.stream());
+        StreamState stream = state.streams.get(ended.stream());
         if (stream == null || (stream.isEnded() && !isNews(stream, ended))) {
             return;
         }
@@ -57,7 +57,7 @@ final class Endings {
                 // and those below.
                 stream.forgetting = false;
                 stream.goesOn();
-                tellings.introduceToNeighbours(stream);
+                announcer.introduceToNeighbours(stream);
             }
             if (isMore) {
                 // Who has read up to the end that was told first has not read all.
@@ -72,13 +72,13 @@ final class Endings {
     }
 
     /** Where its publisher has closed it a stream ends; an end for its loss is a guess, and gives way to one that knows of more. */
-    private static boolean isNews(Stream stream, LiveFrame.Ended ended) {
+    private static boolean isNews(StreamState stream, LiveFrame.Ended ended) {
         return stream.endCause == EndCause.LOST
                 && (ended.cause() == EndCause.CLOSED
                         || stream.end < ended.last().offset());
     }
 
-    private void end(Stream stream, Position last, EndCause cause, @Nullable PeerLink from) {
+    private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
         stream.end = last.offset();
         stream.lastOfAll = last;
         stream.endCause = cause;
@@ -94,7 +94,7 @@ final class Endings {
     }
 
     /** At the root: a stream whose publisher is gone, or has its log no more, ends where the member that has most of it is. */
-    void endIfLost(Stream stream, long calmSinceNanos) {
+    void endIfLost(StreamState stream, long calmSinceNanos) {
         boolean present = stream.isPublishedBelow();
         if (present && stream.isEnded() && stream.endCause == EndCause.LOST) {
             resume(stream);
@@ -113,7 +113,7 @@ final class Endings {
     /** At the root: ends those that have been missed for long enough. */
     void endTheMissed(long calmSinceNanos) {
         for (StreamId id : List.copyOf(missedSince.keySet())) {
-            Stream stream = state.streams.get(id);
+            StreamState stream = state.streams.get(id);
             if (stream == null) {
                 missedSince.remove(id);
             } else {
@@ -127,7 +127,7 @@ final class Endings {
      * it while it was forgetting the stream.
      */
     void resumeTold(PeerLink parent, StreamId id) {
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         if (stream == null || !stream.isEnded()) {
             return;
         }
@@ -138,15 +138,15 @@ final class Endings {
         }
     }
 
-    private void resume(Stream stream) {
-        stream.end = Position.UNKNOWN;
+    private void resume(StreamState stream) {
+        stream.end = StreamPosition.UNKNOWN;
         stream.forgetting = false;
         state.touch(stream);
         state.emit(new LiveEffect.StreamResumed(stream.id));
         subscribers.resumed(stream);
         stream.forEachChildTold(child -> state.send(child, new LiveFrame.Resumed(stream.id)));
         stream.goesOn();
-        tellings.introduceToNeighbours(stream);
+        announcer.introduceToNeighbours(stream);
     }
 
     private long endNanos(long sinceNanos, long calmSinceNanos) {
@@ -169,7 +169,7 @@ final class Endings {
      *
      * @param most somebody has the messages up to this byte
      */
-    void forgetIfAllHaveIt(Stream stream, long most, boolean frozen) {
+    void forgetIfAllHaveIt(StreamState stream, long most, boolean frozen) {
         if (!stream.isEnded() || frozen || stream.appending) {
             return;
         }
@@ -184,7 +184,7 @@ final class Endings {
      * said before it closed it, and who knows the publisher still has to have the rest taken.
      */
     void forgetTold(LiveFrame.Forget order) {
-        Stream stream = state.streams.get(order.stream());
+        StreamState stream = state.streams.get(order.stream());
         if (stream == null || !stream.isEnded()) {
             return;
         }
@@ -195,11 +195,11 @@ final class Endings {
         }
     }
 
-    private void forget(Stream stream) {
+    private void forget(StreamState stream) {
         if (!stream.forgetting) {
             stream.forgetting = true;
             state.touch(stream);
-            tellings.forget(stream);
+            announcer.forget(stream);
         }
     }
 
@@ -207,7 +207,7 @@ final class Endings {
      * Whether the stream is over for this node: nobody here or below needs it. A parent that was allowed to send it before it said what it has
      * is waited for: if the stream is taken up again, what is under way must not look as if it had never been granted.
      */
-    boolean isOver(Stream stream) {
+    boolean isOver(StreamState stream) {
         return stream.forgetting
                 && stream.ahead == null
                 && stream.subscribers.isEmpty()
@@ -215,7 +215,7 @@ final class Endings {
                 && nobodyIsTaking(stream);
     }
 
-    private static boolean nobodyIsTaking(Stream stream) {
+    private static boolean nobodyIsTaking(StreamState stream) {
         for (Channel channel : stream.channels) {
             if (channel.out.open && channel.out.offset < stream.end) {
                 return false;
@@ -225,12 +225,12 @@ final class Endings {
     }
 
     /** All that count have the stream, this node has not, and nobody has more to give: the rest is lost to it. */
-    boolean isLostHere(Stream stream) {
+    boolean isLostHere(StreamState stream) {
         return stream.forgetting && stream.held && !stream.isComplete() && !stream.isAnybodyAhead();
     }
 
     /** The stream is over: only a tombstone remains. */
-    void bury(Stream stream) {
+    void bury(StreamState stream) {
         state.streams.remove(stream.id);
         missedSince.remove(stream.id);
         stream.topic.streams.remove(stream.id);
@@ -238,7 +238,7 @@ final class Endings {
         for (Channel channel : List.copyOf(stream.channels)) {
             if (channel.ownAlias != 0 && channel.peerHave < stream.end) {
                 // Who takes it from here, or is about to, would wait for ever.
-                Held nothing = new Held(channel.ownAlias, Position.START, Channel.NOTHING_SAID);
+                HeldRange nothing = new HeldRange(channel.ownAlias, StreamPosition.START, Channel.NOTHING_SAID);
                 state.send(channel.link, new LiveFrame.Positions(List.of(nothing)));
             }
             if (stream.endCause == EndCause.LOST && channel.peerAlias > 0) {
@@ -267,7 +267,7 @@ final class Endings {
      * @return where it had come to; null if it was not dead
      */
     @Nullable
-    Position revive(StreamId id, boolean lives) {
+    StreamPosition revive(StreamId id, boolean lives) {
         Tombstone tombstone = tombstones.get(id);
         if (tombstone == null || tombstone.cause() != EndCause.LOST || !lives) {
             return null;

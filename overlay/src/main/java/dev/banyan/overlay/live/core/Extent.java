@@ -8,9 +8,9 @@ package dev.banyan.overlay.live.core;
  * @param most last message that somebody has
  * @param published the publisher is among them and still has its log
  * @param demoted members that want the stream and for which the least does not wait, since they were too slow; at most
- *     {@link Audience#MEMBERS_MAX}
+ *     {@link SubscriberCount#MEMBERS_MAX}
  */
-public record Extent(int stream, long least, Position most, boolean published, int demoted) {
+public record Extent(int stream, long least, StreamPosition most, boolean published, int demoted) {
     /** The least of no members: bounds nothing. */
     public static final long NOBODY = Long.MAX_VALUE;
 }

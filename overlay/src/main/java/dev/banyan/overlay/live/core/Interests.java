@@ -10,19 +10,19 @@ final class Interests {
     private static final int WISHES_PER_FRAME = 64;
 
     private final LiveState state;
-    private final Tellings tellings;
+    private final Announcer announcer;
     private final Subscribers subscribers;
 
-    Interests(LiveState state, Tellings tellings, Subscribers subscribers) {
+    Interests(LiveState state, Announcer announcer, Subscribers subscribers) {
         this.state = state;
-        this.tellings = tellings;
+        this.announcer = announcer;
         this.subscribers = subscribers;
     }
 
     /** A child's report says how many want the topic below it. */
-    void childWants(PeerLink child, Audience audience) {
+    void childWants(PeerLink child, SubscriberCount audience) {
         boolean wanted = audience.members() > 0;
-        Topic topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
+        TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
         if (topic == null) {
             if (wanted) {
                 // There is nothing to tell for want of room, but a wish cannot be taken back, and made anew, before it
@@ -40,14 +40,14 @@ final class Interests {
         changed(topic);
     }
 
-    private void changed(Topic topic) {
+    private void changed(TopicState topic) {
         state.touch(topic);
         topic.streams.values().forEach(state::touch);
     }
 
-    void parentWants(PeerLink parent, List<TopicWish> wishes) {
-        for (TopicWish wish : wishes) {
-            Topic topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
+    void parentWants(PeerLink parent, List<TopicInterest> wishes) {
+        for (TopicInterest wish : wishes) {
+            TopicState topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
             if (topic == null) {
                 continue;
             }
@@ -67,7 +67,7 @@ final class Interests {
     }
 
     void linkClosed(PeerLink link) {
-        for (Topic topic : state.topics.values()) {
+        for (TopicState topic : state.topics.values()) {
             if (topic.isWantedThrough(link.number)) {
                 topic.children.remove(link.number);
                 topic.parents.remove(link.number);
@@ -78,7 +78,7 @@ final class Interests {
 
     /** As root this node knows of everything that reaches the group. */
     void becameRoot() {
-        for (Topic topic : state.topics.values()) {
+        for (TopicState topic : state.topics.values()) {
             topic.synced = true;
             state.touch(topic);
         }
@@ -89,9 +89,9 @@ final class Interests {
         if (state.touchedTopics.isEmpty()) {
             return;
         }
-        TreeMap<Integer, List<TopicWish>> news = new TreeMap<>();
+        TreeMap<Integer, List<TopicInterest>> news = new TreeMap<>();
         for (String name : state.touchedTopics) {
-            Topic topic = state.topics.get(name);
+            TopicState topic = state.topics.get(name);
             if (topic == null) {
                 continue;
             }
@@ -112,15 +112,15 @@ final class Interests {
         news.forEach(this::send);
     }
 
-    private void wishFor(Topic topic, PeerLink child, SortedMap<Integer, List<TopicWish>> news) {
+    private void wishFor(TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> news) {
         boolean wanted = topic.isWantedBesides(child.number);
         boolean changed = wanted ? child.wishesTold.add(topic.name) : child.wishesTold.remove(topic.name);
         if (changed) {
-            news.computeIfAbsent(child.number, n -> new ArrayList<>()).add(new TopicWish(topic.name, wanted));
+            news.computeIfAbsent(child.number, n -> new ArrayList<>()).add(new TopicInterest(topic.name, wanted));
         }
     }
 
-    private void send(int link, List<TopicWish> wishes) {
+    private void send(int link, List<TopicInterest> wishes) {
         PeerLink child = state.links.get(link);
         for (int from = 0; child != null && from < wishes.size(); from += WISHES_PER_FRAME) {
             state.send(
@@ -129,12 +129,12 @@ final class Interests {
         }
     }
 
-    private void tellStreams(Topic topic, PeerLink link) {
+    private void tellStreams(TopicState topic, PeerLink link) {
         if (!topic.isWantedThrough(link.number)) {
             return;
         }
-        for (Stream stream : topic.streams.values()) {
-            tellings.introduce(stream, link);
+        for (StreamState stream : topic.streams.values()) {
+            announcer.introduce(stream, link);
         }
         if (link.isChild() && topic.synced && link.synced.add(topic.name)) {
             state.send(link, new LiveFrame.TopicSynced(topic.name));

@@ -20,13 +20,13 @@ public final class LiveCore {
     private final Retention retention;
     private final Subscribers subscribers;
     private final Upstreams upstreams;
-    private final Tellings tellings;
+    private final Announcer announcer;
     private final Interests interests;
     final LiveRoster roster;
-    private final Reports reports;
+    private final LiveReports reports;
     private final Receipts receipts;
     final Endings endings;
-    private final RootDuty rootDuty;
+    private final LiveRootDuty rootDuty;
     private final SlowWatch slowWatch;
     private final Neighbours neighbours;
     private final LiveFrames frames;
@@ -40,21 +40,22 @@ public final class LiveCore {
      */
     public LiveCore(NodeId self, LiveSettings settings) {
         this.state = new LiveState(self, settings);
-        this.tellings = new Tellings(state);
+        this.announcer = new Announcer(state);
         this.roster = new LiveRoster(state);
-        this.reports = new Reports(state, roster, tellings);
+        this.reports = new LiveReports(state, roster, announcer);
         this.slowWatch = new SlowWatch(state, reports);
         this.retention = new Retention(state, slowWatch);
         this.subscribers = new Subscribers(state);
         this.upstreams = new Upstreams(state, retention, subscribers);
-        this.interests = new Interests(state, tellings, subscribers);
+        this.interests = new Interests(state, announcer, subscribers);
         this.receipts = new Receipts(state);
-        this.endings = new Endings(state, reports, receipts, subscribers, tellings);
-        this.rootDuty = new RootDuty(state, roster, reports, tellings, endings, receipts);
+        this.endings = new Endings(state, reports, receipts, subscribers, announcer);
+        this.rootDuty = new LiveRootDuty(state, roster, reports, announcer, endings, receipts);
         this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootDuty);
         this.frames = new LiveFrames(
                 state,
-                new LiveFrames.Parts(neighbours, interests, reports, rootDuty, receipts, endings, tellings, upstreams));
+                new LiveFrames.Parts(
+                        neighbours, interests, reports, rootDuty, receipts, endings, announcer, upstreams));
     }
 
     // ---- links
@@ -128,11 +129,11 @@ public final class LiveCore {
      * What the last {@link LiveEffect.Append} of this stream brought. Goes on with {@link #settle}.
      *
      * @param last last message boundary in the log
-     * @param nextEnd where the message after it ends, or {@link Position#UNKNOWN} while its header is incomplete
+     * @param nextEnd where the message after it ends, or {@link StreamPosition#UNKNOWN} while its header is incomplete
      */
-    public List<LiveEffect> appended(long nowNanos, StreamId id, Position last, long nextEnd) {
+    public List<LiveEffect> appended(long nowNanos, StreamId id, StreamPosition last, long nextEnd) {
         state.nowNanos = nowNanos;
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         // What came before the log began anew says nothing about it.
         if (stream != null && stream.appending) {
             stream.appended(last, nextEnd, retention.markStepBytes());
@@ -160,7 +161,7 @@ public final class LiveCore {
     /** This node leaves the group: its publishers are closed. */
     public List<LiveEffect> leave(long nowNanos) {
         begin(nowNanos);
-        for (Stream stream : List.copyOf(state.streams.values())) {
+        for (StreamState stream : List.copyOf(state.streams.values())) {
             endings.closed(stream);
         }
         if (state.parent != null) {
@@ -174,15 +175,15 @@ public final class LiveCore {
     /** The application opens a publisher; answered by {@link LiveEffect.PublisherMay} or {@link LiveEffect.PublisherFailed}. */
     public List<LiveEffect> publisherOpened(long nowNanos, StreamId id) {
         begin(nowNanos);
-        Stream stream = state.newStream(id, true);
+        StreamState stream = state.newStream(id, true);
         if (stream == null) {
             state.emit(new LiveEffect.PublisherFailed(
                     id, "this node has reached its stream limit (banyan.live.stream-limit)"));
         } else {
-            stream.restart(Position.START);
+            stream.restart(StreamPosition.START);
             state.memory.began();
-            subscribers.streamBegan(stream, Position.START);
-            tellings.introduceToNeighbours(stream);
+            subscribers.streamBegan(stream, StreamPosition.START);
+            announcer.introduceToNeighbours(stream);
             state.touch(stream);
         }
         return finish();
@@ -192,11 +193,11 @@ public final class LiveCore {
      * The publisher has appended bytes to the log, within what {@link LiveEffect.PublisherMay} allows. Goes on with {@link #settle}.
      *
      * @param last last message boundary in the log
-     * @param nextEnd where the message after it ends, or {@link Position#UNKNOWN} while its header is incomplete
+     * @param nextEnd where the message after it ends, or {@link StreamPosition#UNKNOWN} while its header is incomplete
      */
-    public List<LiveEffect> published(long nowNanos, StreamId id, long bytes, Position last, long nextEnd) {
+    public List<LiveEffect> published(long nowNanos, StreamId id, long bytes, StreamPosition last, long nextEnd) {
         state.nowNanos = nowNanos;
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         if (stream == null || !stream.local || stream.isEnded() || stream.have + bytes > stream.limit) {
             throw new IllegalStateException("published " + bytes + " bytes for which " + id + " has no room");
         }
@@ -211,7 +212,7 @@ public final class LiveCore {
     /** The application closes a publisher: its stream ends after its last complete message. */
     public List<LiveEffect> publisherClosed(long nowNanos, StreamId id) {
         begin(nowNanos);
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         if (stream != null) {
             endings.closed(stream);
         }
@@ -226,9 +227,9 @@ public final class LiveCore {
     public List<LiveEffect> receiptAsked(long nowNanos, StreamId id, long number, long end) {
         begin(nowNanos);
         receipts.asked(id, number, end);
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         if (stream != null) {
-            tellings.awaited(stream, end);
+            announcer.awaited(stream, end);
         }
         return finish();
     }
@@ -285,13 +286,13 @@ public final class LiveCore {
 
     /** When the core wants a {@link #tick} at the latest; {@link Long#MAX_VALUE}: only with the next input. */
     public long nextWakeNanos() {
-        long next = Math.min(tellings.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
+        long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
         return Math.min(Math.min(next, state.timedNanos), state.memory.nextWakeNanos());
     }
 
-    private long nextWakeNanos(Stream stream) {
+    private long nextWakeNanos(StreamState stream) {
         long next = Math.min(slowWatch.nextWakeNanos(stream), upstreams.nextWakeNanos(stream));
-        return Math.min(next, tellings.nextWakeNanos(stream));
+        return Math.min(next, announcer.nextWakeNanos(stream));
     }
 
     private LiveStats stats() {
@@ -326,7 +327,7 @@ public final class LiveCore {
 
     /** Whether all that local publishers have said has reached every member that counts. */
     public boolean isDrained() {
-        for (Stream stream : state.streams.values()) {
+        for (StreamState stream : state.streams.values()) {
             if (stream.local && stream.floor < stream.last.offset()) {
                 return false;
             }
@@ -349,13 +350,13 @@ public final class LiveCore {
         rootDuty.tick();
         reports.tick();
         settleTouched();
-        tellings.flush();
+        announcer.flush();
     }
 
     /** What flows out touches its stream again: the log may release more then. */
     private void settleTouched() {
         while (state.isAnythingTouched()) {
-            for (Stream stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
+            for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
                 settle(stream);
             }
             pump();
@@ -374,7 +375,7 @@ public final class LiveCore {
             return;
         }
         state.timedNanos = Long.MAX_VALUE;
-        for (Stream stream : List.copyOf(state.timed)) {
+        for (StreamState stream : List.copyOf(state.timed)) {
             if (state.nowNanos >= nextWakeNanos(stream)) {
                 slowWatch.tick(stream);
                 state.touch(stream);
@@ -391,7 +392,7 @@ public final class LiveCore {
         }
     }
 
-    private void settle(Stream stream) {
+    private void settle(StreamState stream) {
         dropIfUnwanted(stream);
         upstreams.reconsider(stream);
         if (endings.isLostHere(stream)) {
@@ -404,7 +405,7 @@ public final class LiveCore {
         for (Cursor subscriber : stream.subscribers) {
             subscriber.outlet.offer(state, subscriber);
         }
-        tellings.changed(stream);
+        announcer.changed(stream);
         subscribers.endWhoIsDone(stream);
         if (endings.isOver(stream)) {
             endings.bury(stream);
@@ -423,7 +424,7 @@ public final class LiveCore {
     }
 
     /** Nobody here or at another neighbour takes it any more. */
-    private void dropIfUnwanted(Stream stream) {
+    private void dropIfUnwanted(StreamState stream) {
         if (stream.held && !stream.local && stream.ahead == null && !stream.topic.isWanted()) {
             stream.held = false;
             stream.moves();

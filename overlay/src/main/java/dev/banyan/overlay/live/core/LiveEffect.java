@@ -45,7 +45,7 @@ public sealed interface LiveEffect {
     /**
      * The log begins anew at this boundary: what it held is released, and the next byte that is appended has this offset.
      */
-    record Restart(StreamId stream, Position at) implements LiveEffect {
+    record Restart(StreamId stream, StreamPosition at) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.restart(this);
@@ -141,7 +141,7 @@ public sealed interface LiveEffect {
      * @param fromNumber first message wanted: those before it are to be skipped unseen; if {@code at} lies beyond it, those between
      *     are missing; {@link StreamStarted#GO_ON}: the one after the last that was delivered of this stream, if any was
      */
-    record StreamStarted(long subscription, StreamId stream, Position at, long fromNumber) implements LiveEffect {
+    record StreamStarted(long subscription, StreamId stream, StreamPosition at, long fromNumber) implements LiveEffect {
         /** Stands for the message after the last that was delivered. */
         public static final long GO_ON = 0;
 
@@ -162,7 +162,7 @@ public sealed interface LiveEffect {
     /**
      * Messages up to {@code resume} that were not delivered whole will not be; what follows begins there.
      */
-    record GapFound(long subscription, StreamId stream, Position resume, GapReason reason) implements LiveEffect {
+    record GapFound(long subscription, StreamId stream, StreamPosition resume, GapReason reason) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.gapFound(this);

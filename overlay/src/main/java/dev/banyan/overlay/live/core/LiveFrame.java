@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What the two ends of a tree link say to each other about live streams, besides the bytes of the streams themselves. Reliable and in
  * order while the link is open; on a new link everything is said anew, and only changes after that. A stream is named by an alias, a
- * number from 1 that the sender of the stream's bytes gave it on this link ({@link StreamTold}).
+ * number from 1 that the sender of the stream's bytes gave it on this link ({@link StreamAnnounced}).
  */
 public sealed interface LiveFrame {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
@@ -22,17 +22,23 @@ public sealed interface LiveFrame {
      * @param floor every member that counts has the bytes up to here, as far as the sender knows
      * @param publisherBelow the publisher is the sender or below it
      */
-    record StreamTold(
-            int alias, StreamId stream, Position low, Position last, long have, long floor, boolean publisherBelow)
+    record StreamAnnounced(
+            int alias,
+            StreamId stream,
+            StreamPosition low,
+            StreamPosition last,
+            long have,
+            long floor,
+            boolean publisherBelow)
             implements LiveFrame {
         @Override
         public void accept(Visitor visitor) {
-            visitor.streamTold(this);
+            visitor.streamAnnounced(this);
         }
     }
 
     /** What the sender has now, of streams that it has told; latest values. */
-    record Positions(List<Held> held) implements LiveFrame {
+    record Positions(List<HeldRange> held) implements LiveFrame {
         public Positions {
             held = List.copyOf(held);
         }
@@ -81,7 +87,7 @@ public sealed interface LiveFrame {
     /**
      * From parent to child: whether somebody outside the child's subtree wants these topics. Changes only; unsaid is not wanted.
      */
-    record Interest(List<TopicWish> wishes) implements LiveFrame {
+    record Interest(List<TopicInterest> wishes) implements LiveFrame {
         public Interest {
             wishes = List.copyOf(wishes);
         }
@@ -109,8 +115,8 @@ public sealed interface LiveFrame {
      */
     record Report(
             int height,
-            List<LiveCertificate> certificates,
-            List<Audience> topics,
+            List<LiveMembershipRecord> memberRecords,
+            List<SubscriberCount> topics,
             List<Extent> extents,
             List<Departed> departed)
             implements LiveFrame {
@@ -118,7 +124,7 @@ public sealed interface LiveFrame {
         public static final int HEIGHT_MAX = 255;
 
         public Report {
-            certificates = List.copyOf(certificates);
+            memberRecords = List.copyOf(memberRecords);
             topics = List.copyOf(topics);
             extents = List.copyOf(extents);
             departed = List.copyOf(departed);
@@ -160,8 +166,8 @@ public sealed interface LiveFrame {
     }
 
     /** From parent to child: members that no longer count, in the order in which the root struck them. */
-    record Struck(List<Departed> departed) implements LiveFrame {
-        public Struck {
+    record Evicted(List<Departed> departed) implements LiveFrame {
+        public Evicted {
             departed = List.copyOf(departed);
         }
 
@@ -176,7 +182,7 @@ public sealed interface LiveFrame {
      *
      * @param last the last message that any member has
      */
-    record Ended(StreamId stream, Position last, EndCause cause) implements LiveFrame {
+    record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {
         @Override
         public void accept(Visitor visitor) {
             visitor.ended(this);
@@ -237,7 +243,7 @@ public sealed interface LiveFrame {
 
     /** One method per kind. */
     interface Visitor {
-        void streamTold(StreamTold frame);
+        void streamAnnounced(StreamAnnounced frame);
 
         void positions(Positions frame);
 
@@ -257,7 +263,7 @@ public sealed interface LiveFrame {
 
         void awaited(Awaited frame);
 
-        void struck(Struck frame);
+        void struck(Evicted frame);
 
         void ended(Ended frame);
 

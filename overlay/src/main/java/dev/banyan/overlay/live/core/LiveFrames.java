@@ -9,11 +9,11 @@ final class LiveFrames {
     record Parts(
             Neighbours neighbours,
             Interests interests,
-            Reports reports,
-            RootDuty rootDuty,
+            LiveReports reports,
+            LiveRootDuty rootDuty,
             Receipts receipts,
             Endings endings,
-            Tellings tellings,
+            Announcer announcer,
             Upstreams upstreams) {}
 
     private final LiveState state;
@@ -55,7 +55,7 @@ final class LiveFrames {
 
     private void take(Channel channel, long offset, int bytes, long handle) {
         long end = offset + bytes;
-        Stream stream = channel.stream;
+        StreamState stream = channel.stream;
         channel.peerHave = Math.max(channel.peerHave, end);
         if (!stream.held || offset > stream.have || end > stream.limit) {
             drop(handle, bytes, DropReason.NOT_WANTED);
@@ -104,7 +104,7 @@ final class LiveFrames {
         }
 
         @Override
-        public void streamTold(LiveFrame.StreamTold frame) {
+        public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
             if (!link.isNextPeerAlias(frame.alias())) {
                 parts.neighbours()
                         .fail(
@@ -112,7 +112,7 @@ final class LiveFrames {
                                 "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
-            Stream stream = known(frame);
+            StreamState stream = known(frame);
             if (stream == null) {
                 link.ignoreNextAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
@@ -130,20 +130,21 @@ final class LiveFrames {
                 stream.floor = frame.floor();
                 parts.rootDuty().floorMovedByAnother();
             }
-            parts.tellings().introduceToNeighbours(stream);
+            parts.announcer().introduceToNeighbours(stream);
             state.touch(stream);
         }
 
-        private @Nullable Stream known(LiveFrame.StreamTold frame) {
-            Stream known = state.streams.get(frame.stream());
+        private @Nullable StreamState known(LiveFrame.StreamAnnounced frame) {
+            StreamState known = state.streams.get(frame.stream());
             if (known != null) {
                 return known;
             }
-            Position revivedAt = parts.endings().revive(frame.stream(), !link.isChild() || frame.publisherBelow());
+            StreamPosition revivedAt =
+                    parts.endings().revive(frame.stream(), !link.isChild() || frame.publisherBelow());
             if (revivedAt == null && parts.endings().isDead(frame.stream())) {
                 return null;
             }
-            Stream stream = state.newStream(frame.stream(), false);
+            StreamState stream = state.newStream(frame.stream(), false);
             if (stream != null) {
                 stream.revivedAt = revivedAt;
                 stream.inherited =
@@ -154,7 +155,7 @@ final class LiveFrames {
 
         @Override
         public void positions(LiveFrame.Positions frame) {
-            for (Held held : frame.held()) {
+            for (HeldRange held : frame.held()) {
                 Channel channel = link.byPeerAlias(held.alias());
                 if (channel != null) {
                     channel.peerLow = held.low();
@@ -181,11 +182,11 @@ final class LiveFrames {
             }
             if (channel == null) {
                 // The peer has begun to take what is forgotten here.
-                Held nothing = new Held(frame.alias(), Position.START, Channel.NOTHING_SAID);
+                HeldRange nothing = new HeldRange(frame.alias(), StreamPosition.START, Channel.NOTHING_SAID);
                 state.send(link, new LiveFrame.Positions(List.of(nothing)));
                 return;
             }
-            Stream stream = channel.stream;
+            StreamState stream = channel.stream;
             if (channel.out.open) {
                 channel.out.until = Math.max(channel.out.until, frame.until());
             } else if (stream.held && frame.from() >= stream.stored) {
@@ -220,7 +221,7 @@ final class LiveFrames {
         }
 
         private boolean isServedFrom(Channel channel, long from) {
-            Stream stream = channel.stream;
+            StreamState stream = channel.stream;
             return stream.held
                     && channel != stream.upstream
                     && channel.ownAlias > 0
@@ -267,7 +268,7 @@ final class LiveFrames {
             if (link == state.parent && !frame.term().equals(state.term)) {
                 state.term = frame.term();
                 parts.receipts().termChanged();
-                parts.tellings().allFloorsChanged();
+                parts.announcer().allFloorsChanged();
             }
             for (Floor floor : frame.floors()) {
                 Channel channel = link.byPeerAlias(floor.alias());
@@ -283,12 +284,12 @@ final class LiveFrames {
             Channel channel = link.byPeerAlias(frame.alias());
             if (channel != null) {
                 channel.awaited = Math.max(channel.awaited, frame.until());
-                parts.tellings().awaited(channel.stream, frame.until());
+                parts.announcer().awaited(channel.stream, frame.until());
             }
         }
 
         @Override
-        public void struck(LiveFrame.Struck frame) {
+        public void struck(LiveFrame.Evicted frame) {
             if (isFrom(false, "list of evicted members")) {
                 parts.rootDuty().departed(frame.departed());
             }
@@ -296,7 +297,7 @@ final class LiveFrames {
 
         @Override
         public void ended(LiveFrame.Ended frame) {
-            Stream stream = state.streams.get(frame.stream());
+            StreamState stream = state.streams.get(frame.stream());
             if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
                 parts.neighbours()
                         .fail(link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
@@ -316,7 +317,7 @@ final class LiveFrames {
         public void ignored(LiveFrame.Ignored frame) {
             Channel channel = link.byOwnAlias(frame.alias());
             if (channel != null) {
-                Stream stream = channel.stream;
+                StreamState stream = channel.stream;
                 link.unname(channel);
                 // The peer may hold for lost what goes on, so it is told once more. A second refusal means that it has
                 // no room.
@@ -328,7 +329,7 @@ final class LiveFrames {
                 channel.reported = false;
                 channel.out.close();
                 parts.upstreams().gaveUp(channel);
-                parts.tellings().introduce(stream, link);
+                parts.announcer().introduce(stream, link);
                 state.touch(stream);
             }
         }

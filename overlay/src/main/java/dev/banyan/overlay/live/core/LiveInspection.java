@@ -34,7 +34,7 @@ public record LiveInspection(LiveCore core) {
 
     /** Whether that child has said that somebody there, at it or below, subscribes to the topic. */
     public boolean wants(String topic, NodeId child) {
-        Topic known = core.state.topics.get(topic);
+        TopicState known = core.state.topics.get(topic);
         return known != null
                 && core.state.links.values().stream()
                         .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number));
@@ -42,7 +42,7 @@ public record LiveInspection(LiveCore core) {
 
     /** How the stream stands at this node; null if it is not known here. */
     public @Nullable StreamStatus status(StreamId id) {
-        Stream stream = core.state.streams.get(id);
+        StreamState stream = core.state.streams.get(id);
         if (stream == null) {
             return null;
         }
@@ -52,7 +52,7 @@ public record LiveInspection(LiveCore core) {
 
     /** Whether the floor of the stream does not wait for that child and all below it, since they were too slow. */
     public boolean isExcluded(StreamId id, NodeId child) {
-        Stream stream = core.state.streams.get(id);
+        StreamState stream = core.state.streams.get(id);
         if (stream == null) {
             return false;
         }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Whom the extents of this node's reports cover. At the root the floors wait for the missing, but for those they did not wait for before. */
-final class LiveRoster extends SubtreeRoster<LiveCertificate> {
+final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     private final LiveState state;
     /** At the root: streams whose floors did not wait for somebody when its line was lost. */
     private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
@@ -40,8 +40,8 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
 
     /** All whom the reports of that child cover. */
     List<NodeId> coveredBy(NodeId child) {
-        return certificates().stream()
-                .map(LiveCertificate::node)
+        return memberRecords().stream()
+                .map(LiveMembershipRecord::node)
                 .filter(node -> child.equals(via(node)))
                 .toList();
     }
@@ -52,7 +52,7 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
      * @param tooSlowFor streams whose floors waited for nobody below it
      */
     void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
-        Optional<LiveCertificate> known = certificate(child).filter(c -> child.equals(via(child)));
+        Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;
         }
@@ -60,7 +60,7 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
         List<NodeId> below = state.root && !tooSlowFor.isEmpty()
                 ? coveredBy(child).stream().filter(node -> !isMissing(node)).toList()
                 : List.of();
-        apply(child, List.of(new LiveCertificate(child, known.get().number(), Optional.empty(), gone)));
+        apply(child, List.of(new LiveMembershipRecord(child, known.get().number(), Optional.empty(), gone)));
         below.stream().filter(this::isMissing).forEach(node -> givenUp.put(node, tooSlowFor));
     }
 
@@ -87,12 +87,12 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
     }
 
     @Override
-    protected void attached(LiveCertificate now, @Nullable LiveCertificate before) {
+    protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
         givenUp.remove(now.node());
     }
 
     @Override
-    protected void forgotten(LiveCertificate last, Loss loss) {
+    protected void forgotten(LiveMembershipRecord last, Loss loss) {
         givenUp.remove(last.node());
         if (loss != Loss.DETACHED) {
             Departed.Cause cause = loss == Loss.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
@@ -101,7 +101,7 @@ final class LiveRoster extends SubtreeRoster<LiveCertificate> {
     }
 
     @Override
-    protected void refused(LiveCertificate certificate) {
-        state.refuse("member " + certificate.node(), "roster-limit");
+    protected void refused(LiveMembershipRecord memberRecord) {
+        state.refuse("member " + memberRecord.node(), "roster-limit");
     }
 }

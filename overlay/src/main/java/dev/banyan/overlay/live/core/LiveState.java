@@ -29,19 +29,19 @@ final class LiveState {
     final LiveSettings settings;
     final Memory memory;
     final LinkedHashMap<Integer, PeerLink> links = new LinkedHashMap<>();
-    final TreeMap<String, Topic> topics = new TreeMap<>();
+    final TreeMap<String, TopicState> topics = new TreeMap<>();
     /** In the order in which they became known, as are all tables of streams that bytes go through: comparing names takes long. */
-    final LinkedHashMap<StreamId, Stream> streams = new LinkedHashMap<>();
+    final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
     /** Streams for which time matters: they stand still, or might be taken from somebody else. */
-    final LinkedHashSet<Stream> timed = new LinkedHashSet<>();
+    final LinkedHashSet<StreamState> timed = new LinkedHashSet<>();
     /** Outlets that have got something to hand out. */
     final ArrayDeque<Outlet> offered = new ArrayDeque<>();
     /** At the latest then one of them wants to be looked at. */
     long timedNanos = Long.MAX_VALUE;
 
-    final TreeMap<Long, Subscription> subscriptions = new TreeMap<>();
+    final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     /** Streams about which something has changed since they were last put in order. */
-    private final ArrayDeque<Stream> touched = new ArrayDeque<>();
+    private final ArrayDeque<StreamState> touched = new ArrayDeque<>();
     /** Topics about whose audience something has changed. */
     final TreeSet<String> touchedTopics = new TreeSet<>();
 
@@ -82,7 +82,7 @@ final class LiveState {
         return effects.take();
     }
 
-    void touch(Stream stream) {
+    void touch(StreamState stream) {
         if (!stream.touched) {
             stream.touched = true;
             touched.add(stream);
@@ -100,9 +100,9 @@ final class LiveState {
 
     /** Takes out the next of the touched streams that is still known; null if there is none. */
     @Nullable
-    Stream pollTouched() {
+    StreamState pollTouched() {
         while (!touched.isEmpty()) {
-            Stream stream = touched.poll();
+            StreamState stream = touched.poll();
             stream.touched = false;
             if (streams.get(stream.id) == stream) {
                 return stream;
@@ -111,7 +111,7 @@ final class LiveState {
         return null;
     }
 
-    void touch(Topic topic) {
+    void touch(TopicState topic) {
         touchedTopics.add(topic.name);
     }
 
@@ -128,16 +128,16 @@ final class LiveState {
      * @return null if there is no room for it
      */
     @Nullable
-    Stream newStream(StreamId id, boolean local) {
+    StreamState newStream(StreamId id, boolean local) {
         if (streams.size() >= settings.streamLimit()) {
             refuse("stream " + id, "stream-limit");
             return null;
         }
-        Topic topic = topic(id.topic());
+        TopicState topic = topic(id.topic());
         if (topic == null) {
             return null;
         }
-        Stream stream = new Stream(id, topic, local, local || topic.synced);
+        StreamState stream = new StreamState(id, topic, local, local || topic.synced);
         streams.put(id, stream);
         topic.streams.put(id, stream);
         return stream;
@@ -145,14 +145,14 @@ final class LiveState {
 
     /** The topic of that name, which may be new; null if there is no room for it. */
     @Nullable
-    Topic topic(String name) {
-        Topic known = topics.get(name);
+    TopicState topic(String name) {
+        TopicState known = topics.get(name);
         if (known == null && topics.size() >= settings.topicLimit()) {
             refuse("topic " + name, "topic-limit");
             return null;
         }
         if (known == null) {
-            known = new Topic(name);
+            known = new TopicState(name);
             known.synced = root;
             topics.put(name, known);
         }

@@ -23,7 +23,7 @@ final class Memory {
         streams++;
     }
 
-    void ended(Stream stream) {
+    void ended(StreamState stream) {
         streams--;
         usedBytes -= stream.sharedBytes;
         stream.sharedBytes = 0;
@@ -55,12 +55,12 @@ final class Memory {
     }
 
     /** How far the stream's bytes may reach, if it keeps what it has. */
-    long reach(Stream stream) {
+    long reach(StreamState stream) {
         return stream.stored + settings.minimumWindowBytes() + stream.sharedBytes + sharedBytes - usedBytes;
     }
 
     /** Nobody is asked for bytes of the stream any more; what is still under way may find no room. */
-    void giveBack(Stream stream) {
+    void giveBack(StreamState stream) {
         if (!stream.local && stream.ahead == null) {
             stream.limit = stream.have;
             update(stream);
@@ -68,7 +68,7 @@ final class Memory {
     }
 
     /** Counts anew what the stream has and may get. */
-    void update(Stream stream) {
+    void update(StreamState stream) {
         long now = stream.held
                 ? Math.max(0, Math.max(stream.limit, stream.have) - stream.stored - settings.minimumWindowBytes())
                 : 0;

@@ -11,16 +11,16 @@ final class Neighbours {
     private final Interests interests;
     private final Upstreams upstreams;
     private final LiveRoster roster;
-    private final Reports reports;
-    private final RootDuty rootDuty;
+    private final LiveReports reports;
+    private final LiveRootDuty rootDuty;
 
     Neighbours(
             LiveState state,
             Interests interests,
             Upstreams upstreams,
             LiveRoster roster,
-            Reports reports,
-            RootDuty rootDuty) {
+            LiveReports reports,
+            LiveRootDuty rootDuty) {
         this.state = state;
         this.interests = interests;
         this.upstreams = upstreams;
@@ -69,7 +69,7 @@ final class Neighbours {
         interests.linkClosed(link);
         TreeSet<StreamId> tooSlowFor = new TreeSet<>();
         for (Channel channel : link.channels.values()) {
-            Stream stream = channel.stream;
+            StreamState stream = channel.stream;
             if (channel.excluded) {
                 tooSlowFor.add(stream.id);
             }

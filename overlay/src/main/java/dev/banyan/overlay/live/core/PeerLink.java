@@ -53,7 +53,7 @@ final class PeerLink extends Outlet {
         return role == LinkRole.CHILD;
     }
 
-    Channel channel(Stream stream) {
+    Channel channel(StreamState stream) {
         Channel known = channels.get(stream.id);
         if (known == null) {
             known = new Channel(this, stream);
@@ -113,7 +113,7 @@ final class PeerLink extends Outlet {
         return byOwnAlias.get(alias);
     }
 
-    void forget(Stream stream) {
+    void forget(StreamState stream) {
         Channel gone = channels.remove(stream.id);
         if (gone != null) {
             urgent.remove(gone);

@@ -31,7 +31,7 @@ final class Receipts {
     }
 
     void asked(StreamId id, long number, long end) {
-        Stream stream = state.streams.get(id);
+        StreamState stream = state.streams.get(id);
         if (stream == null || !stream.local) {
             state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
             return;
@@ -63,7 +63,7 @@ final class Receipts {
         waiting.values().forEach(line -> line.forEach(receipt -> receipt.sameRoot = false));
     }
 
-    void floorChanged(Stream stream) {
+    void floorChanged(StreamState stream) {
         if (!stream.local) {
             return;
         }

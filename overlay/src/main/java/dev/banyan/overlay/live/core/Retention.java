@@ -25,7 +25,7 @@ final class Retention {
     }
 
     /** Releases what nobody needs, then lets more come. */
-    void update(Stream stream) {
+    void update(StreamState stream) {
         if (!stream.held) {
             return;
         }
@@ -36,7 +36,7 @@ final class Retention {
     }
 
     /** A neighbour that was too slow and has caught up is waited for again. */
-    private void forgive(Stream stream) {
+    private void forgive(StreamState stream) {
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
             if (channel.out.demoted && channel.out.offset >= stream.have) {
@@ -46,7 +46,7 @@ final class Retention {
         }
     }
 
-    private void release(Stream stream) {
+    private void release(StreamState stream) {
         long needed = stream.needed();
         long top = Math.max(stream.have, stream.limit);
         boolean tight = state.memory.reach(stream) <= top;
@@ -66,7 +66,7 @@ final class Retention {
     }
 
     /** The log begins beyond where some readers are: neighbours begin anew when they know where, subscribers get a gap. */
-    void leaveBehind(Stream stream, GapReason reason) {
+    void leaveBehind(StreamState stream, GapReason reason) {
         for (Channel channel : stream.channels) {
             if (channel.out.open && channel.out.offset < stream.stored) {
                 channel.out.close();
@@ -80,13 +80,13 @@ final class Retention {
         }
     }
 
-    private void skip(Cursor subscriber, Position to, GapReason reason) {
+    private void skip(Cursor subscriber, StreamPosition to, GapReason reason) {
         subscriber.offset = to.offset();
-        Subscription subscription = (Subscription) subscriber.outlet;
+        SubscriptionState subscription = (SubscriptionState) subscriber.outlet;
         subscription.missed(state, new LiveEffect.GapFound(subscription.number, subscriber.stream.id, to, reason));
     }
 
-    private void extend(Stream stream) {
+    private void extend(StreamState stream) {
         boolean moreMayCome = stream.local ? !stream.isEnded() : stream.upstream != null;
         if (moreMayCome && widen(stream)) {
             tell(stream);
@@ -94,7 +94,7 @@ final class Retention {
     }
 
     /** Raises the limit to what there is room for, if that is worth a word. */
-    private boolean widen(Stream stream) {
+    private boolean widen(StreamState stream) {
         long needed = stream.needed();
         stream.windowBytes = Math.max(stream.windowBytes, windowFor(stream.use(needed, state.nowNanos, MOMENT_NANOS)));
         long reach = state.memory.reach(stream);
@@ -124,7 +124,7 @@ final class Retention {
      * Memory is short: what streams were granted and do not use is taken back, and what they keep though nobody needs it is released. What
      * is under way beyond the new grant is dropped when it comes, and sent again.
      */
-    void share(Stream stream) {
+    void share(StreamState stream) {
         stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.usedMost));
         stream.usedMost = 0;
         Channel upstream = stream.upstream;
@@ -142,7 +142,7 @@ final class Retention {
         state.touch(stream);
     }
 
-    private void tell(Stream stream) {
+    private void tell(StreamState stream) {
         if (stream.local) {
             state.emit(new LiveEffect.PublisherMay(stream.id, stream.limit));
         } else if (stream.upstream != null) {
@@ -152,20 +152,20 @@ final class Retention {
 
     /** Lets the upstream send what there is room for. */
     void grant(Channel upstream) {
-        Stream stream = upstream.stream;
+        StreamState stream = upstream.stream;
         upstream.grantedUntil = Math.max(upstream.grantedUntil, stream.limit);
         state.send(upstream.link, new LiveFrame.Grant(upstream.peerAlias, stream.have, stream.limit));
     }
 
     /** Lets a parent send that has not told the stream yet. */
     void grantAhead(Channel parent) {
-        Stream stream = parent.stream;
+        StreamState stream = parent.stream;
         widen(stream);
         parent.grantedUntil = Math.max(parent.grantedUntil, stream.limit);
         state.send(parent.link, new LiveFrame.GrantAhead(parent.ownAlias, stream.have, stream.limit));
     }
 
-    private void watch(Stream stream) {
+    private void watch(StreamState stream) {
         boolean standing = !stream.isEnded() && stream.have >= stream.limit;
         if (standing && !stream.isStill()) {
             slowWatch.begin(stream);
@@ -175,12 +175,12 @@ final class Retention {
     }
 
     /** What a stream may have at most. */
-    private long mostBytes(Stream stream) {
+    private long mostBytes(StreamState stream) {
         long window = stream.frozen ? state.settings.frozenWindowBytes() : state.settings.windowBytes();
         return Math.min(window, state.memory.shareBytes());
     }
 
-    private long stepBytes(Stream stream) {
+    private long stepBytes(StreamState stream) {
         return Math.max(1, Math.min(stream.windowBytes, mostBytes(stream)) / STEPS);
     }
 }

@@ -11,15 +11,15 @@ import java.util.List;
  */
 final class SlowWatch {
     private final LiveState state;
-    private final Reports reports;
+    private final LiveReports reports;
 
-    SlowWatch(LiveState state, Reports reports) {
+    SlowWatch(LiveState state, LiveReports reports) {
         this.state = state;
         this.reports = reports;
     }
 
     /** The stream has come to a standstill: from here all are measured. */
-    void begin(Stream stream) {
+    void begin(StreamState stream) {
         stream.stillSinceNanos = state.nowNanos;
         stream.judgeNanos = state.nowNanos + graceNanos(0);
         for (Channel channel : stream.channels) {
@@ -31,14 +31,14 @@ final class SlowWatch {
         }
     }
 
-    void tick(Stream stream) {
+    void tick(StreamState stream) {
         if (state.nowNanos >= nextWakeNanos(stream)) {
             stream.judgeNanos += graceNanos(0);
             judge(stream);
         }
     }
 
-    long nextWakeNanos(Stream stream) {
+    long nextWakeNanos(StreamState stream) {
         return stream.isStill() ? stream.judgeNanos : Long.MAX_VALUE;
     }
 
@@ -46,7 +46,7 @@ final class SlowWatch {
         return state.settings.slowGrace().toNanos() * (1 + height);
     }
 
-    private void judge(Stream stream) {
+    private void judge(StreamState stream) {
         long still = state.nowNanos - stream.stillSinceNanos;
         boolean acted = false;
         boolean waiting = false;
@@ -76,7 +76,7 @@ final class SlowWatch {
         }
     }
 
-    private boolean stands(long now, long watched, Stream stream) {
+    private boolean stands(long now, long watched, StreamState stream) {
         return now < stream.have && now - watched < state.settings.slowProgressBytes();
     }
 
@@ -93,7 +93,7 @@ final class SlowWatch {
     }
 
     private static boolean isBlocking(Channel channel) {
-        Audience audience = channel.stream.topic.children.get(channel.link.number);
+        SubscriberCount audience = channel.stream.topic.children.get(channel.link.number);
         return audience != null && audience.blocking();
     }
 
@@ -123,7 +123,7 @@ final class SlowWatch {
     }
 
     private boolean slowSubscriber(Cursor cursor, long stillNanos) {
-        Subscription subscription = (Subscription) cursor.outlet;
+        SubscriptionState subscription = (SubscriptionState) cursor.outlet;
         if (subscription.policy == SlowPolicy.BLOCK) {
             if (cursor.stream.subscribers.stream().noneMatch(o -> o.blockTold == cursor.stream.standstill)) {
                 allWaitFor(state.self, cursor, stillNanos);

@@ -11,4 +11,5 @@ package dev.banyan.overlay.live.core;
  * @param floor every member that counts has the bytes below this, as far as the node knows
  * @param ended nothing more will be published
  */
-public record StreamStatus(boolean held, Position low, long stored, long have, long limit, long floor, boolean ended) {}
+public record StreamStatus(
+        boolean held, StreamPosition low, long stored, long have, long limit, long floor, boolean ended) {}

@@ -17,7 +17,7 @@ final class Subscribers {
                             + " subscriptions (banyan.live.subscription-limit)");
             return;
         }
-        Topic topic = state.topic(name);
+        TopicState topic = state.topic(name);
         if (topic == null) {
             fail(
                     number,
@@ -25,11 +25,11 @@ final class Subscribers {
                             + " topics (banyan.live.topic-limit)");
             return;
         }
-        Subscription subscription = new Subscription(number, topic, start, policy);
+        SubscriptionState subscription = new SubscriptionState(number, topic, start, policy);
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
-        for (Stream stream : topic.streams.values()) {
+        for (StreamState stream : topic.streams.values()) {
             if (stream.held) {
                 begin(subscription, stream, stream.last, false);
             } else {
@@ -44,7 +44,7 @@ final class Subscribers {
     }
 
     void unsubscribed(long number) {
-        Subscription subscription = state.subscriptions.remove(number);
+        SubscriptionState subscription = state.subscriptions.remove(number);
         if (subscription == null) {
             return;
         }
@@ -59,7 +59,7 @@ final class Subscribers {
     }
 
     void granted(long number, long bytes) {
-        Subscription subscription = state.subscriptions.get(number);
+        SubscriptionState subscription = state.subscriptions.get(number);
         if (subscription != null) {
             subscription.granted(state, bytes);
             subscription.pump(state);
@@ -67,16 +67,16 @@ final class Subscribers {
     }
 
     /** There is a log of the stream now. */
-    void streamBegan(Stream stream, Position latest) {
-        for (Subscription subscription : stream.topic.subscriptions.values()) {
-            Position then = subscription.takeLastThen(stream);
+    void streamBegan(StreamState stream, StreamPosition latest) {
+        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
+            StreamPosition then = subscription.takeLastThen(stream);
             begin(subscription, stream, then == null ? latest : then, then == null);
         }
     }
 
     /** @param awaited whether the subscription was there before the stream became known, or came back */
-    private void begin(Subscription subscription, Stream stream, Position latest, boolean awaited) {
-        Position at = stream.low;
+    private void begin(SubscriptionState subscription, StreamState stream, StreamPosition latest, boolean awaited) {
+        StreamPosition at = stream.low;
         long fromNumber;
         if (stream.revivedAt != null && awaited) {
             fromNumber = LiveEffect.StreamStarted.GO_ON;
@@ -94,7 +94,7 @@ final class Subscribers {
         open(subscription, stream, at, fromNumber);
     }
 
-    private void open(Subscription subscription, Stream stream, Position at, long fromNumber) {
+    private void open(SubscriptionState subscription, StreamState stream, StreamPosition at, long fromNumber) {
         Cursor cursor = new Cursor(stream, subscription, null);
         cursor.openAt(at.offset(), Long.MAX_VALUE);
         subscription.cursors.put(stream.id, cursor);
@@ -103,8 +103,8 @@ final class Subscribers {
     }
 
     /** The stream goes on after all; who was told of its end reads on from there. */
-    void resumed(Stream stream) {
-        for (Subscription subscription : stream.topic.subscriptions.values()) {
+    void resumed(StreamState stream) {
+        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
             if (stream.held && !subscription.cursors.containsKey(stream.id)) {
                 open(subscription, stream, stream.boundaryAtOrBelow(stream.have), LiveEffect.StreamStarted.GO_ON);
             }
@@ -112,14 +112,14 @@ final class Subscribers {
     }
 
     /** Whoever has all of an ended stream is told so. */
-    void endWhoIsDone(Stream stream) {
+    void endWhoIsDone(StreamState stream) {
         if (!stream.isEnded()) {
             return;
         }
         for (int i = stream.subscribers.size() - 1; i >= 0; i--) {
             Cursor cursor = stream.subscribers.get(i);
             if (cursor.offset >= stream.end) {
-                Subscription subscription = (Subscription) cursor.outlet;
+                SubscriptionState subscription = (SubscriptionState) cursor.outlet;
                 stream.subscribers.remove(i);
                 cursor.close();
                 subscription.ended(state, stream);
@@ -128,9 +128,9 @@ final class Subscribers {
     }
 
     /** All streams of the topic that existed before are known. */
-    void synced(Topic topic) {
+    void synced(TopicState topic) {
         topic.synced = true;
-        for (Subscription subscription : topic.subscriptions.values()) {
+        for (SubscriptionState subscription : topic.subscriptions.values()) {
             if (!subscription.ready) {
                 subscription.ready = true;
                 state.emit(new LiveEffect.SubscriptionReady(subscription.number));

@@ -9,12 +9,12 @@ package dev.banyan.overlay.live.core;
  * @param behindBytes published, but not yet known to be at all subscribers
  */
 public record TopicUse(String topic, int publishers, int subscribers, long messages, long behindBytes) {
-    static TopicUse of(Topic topic) {
+    static TopicUse of(TopicState topic) {
         int publishers = 0;
         long messages = 0;
         long behindBytes = 0;
-        for (Stream stream : topic.streams.values()) {
-            Position last = stream.lastKnown();
+        for (StreamState stream : topic.streams.values()) {
+            StreamPosition last = stream.lastKnown();
             publishers += stream.isEnded() ? 0 : 1;
             messages += last.number();
             behindBytes += Math.max(0, last.offset() - stream.floor);

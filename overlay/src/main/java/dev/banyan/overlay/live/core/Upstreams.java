@@ -15,7 +15,7 @@ final class Upstreams {
     }
 
     /** Keeps, changes or gives up the upstream. */
-    void reconsider(Stream stream) {
+    void reconsider(StreamState stream) {
         if (stream.local) {
             return;
         }
@@ -23,7 +23,7 @@ final class Upstreams {
         judgeAhead(stream);
     }
 
-    private void choose(Stream stream) {
+    private void choose(StreamState stream) {
         if (stream.isComplete()) {
             leave(stream);
             return;
@@ -52,14 +52,14 @@ final class Upstreams {
      * bytes where that began; they were under way and have come since, so it can go on now.
      */
     void saysWhatItHas(Channel channel) {
-        Stream stream = channel.stream;
+        StreamState stream = channel.stream;
         if (channel == stream.upstream && channel.peerHave > stream.have && channel.peerLow.offset() <= stream.have) {
             retention.grant(channel);
         }
     }
 
     /** When somebody else may have to be followed, if nothing comes until then. */
-    long nextWakeNanos(Stream stream) {
+    long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;
         if (current == null || current.peerHave > stream.have) {
             return Long.MAX_VALUE;
@@ -82,7 +82,7 @@ final class Upstreams {
     }
 
     private boolean qualifies(Channel channel) {
-        Stream stream = channel.stream;
+        StreamState stream = channel.stream;
         return channel.peerAlias > 0
                 && channel.peerHave != Channel.NOTHING_SAID
                 && !channel.link.suspected
@@ -91,7 +91,7 @@ final class Upstreams {
     }
 
     /** Who is ahead and can go on where this node is comes before who is ahead; then who has most, the parent, the older link. */
-    private @Nullable Channel best(Stream stream) {
+    private @Nullable Channel best(StreamState stream) {
         Channel best = null;
         for (Channel channel : stream.channels) {
             if (qualifies(channel) && (best == null || isBetter(channel, best))) {
@@ -112,7 +112,7 @@ final class Upstreams {
     }
 
     private static int rank(Channel channel) {
-        Stream stream = channel.stream;
+        StreamState stream = channel.stream;
         if (stream.held && channel.peerHave <= stream.have) {
             return 0;
         }
@@ -120,7 +120,7 @@ final class Upstreams {
     }
 
     private void follow(Channel next) {
-        Stream stream = next.stream;
+        StreamState stream = next.stream;
         Channel before = stream.upstream;
         if (!stream.held) {
             begin(stream, next);
@@ -141,10 +141,10 @@ final class Upstreams {
         }
     }
 
-    private void begin(Stream stream, Channel first) {
-        Position before = stream.last;
-        Position revived = stream.revivedAt;
-        Position at = revived != null && first.peerLow.offset() <= revived.offset() ? revived : first.peerLow;
+    private void begin(StreamState stream, Channel first) {
+        StreamPosition before = stream.last;
+        StreamPosition revived = stream.revivedAt;
+        StreamPosition at = revived != null && first.peerLow.offset() <= revived.offset() ? revived : first.peerLow;
         stream.restart(at);
         // What was granted when there was a log before counts no more.
         stream.limit = stream.have;
@@ -157,7 +157,7 @@ final class Upstreams {
         stream.revivedAt = null;
     }
 
-    private void jump(Stream stream, Position to) {
+    private void jump(StreamState stream, StreamPosition to) {
         GapReason reason = stream.demotedHere ? GapReason.SLOW : GapReason.RELEASED;
         stream.restart(to);
         state.memory.update(stream);
@@ -166,12 +166,12 @@ final class Upstreams {
     }
 
     /** Nobody will ever send the rest: it is a gap. */
-    void abandonTheRest(Stream stream) {
+    void abandonTheRest(StreamState stream) {
         jump(stream, stream.lastOfAll);
     }
 
     /** Without anybody to take the stream from, the new parent is the one that will have it: it need not say so first. */
-    private void grantAhead(Stream stream) {
+    private void grantAhead(StreamState stream) {
         PeerLink parent = state.parent;
         if (parent == null || parent.suspected || stream.upstream != null || stream.ahead != null || !stream.held) {
             return;
@@ -190,7 +190,7 @@ final class Upstreams {
     }
 
     /** Who was granted ahead has answered: it is followed, or is to send nothing. */
-    private void judgeAhead(Stream stream) {
+    private void judgeAhead(StreamState stream) {
         Channel ahead = stream.ahead;
         if (ahead == null || ahead.peerAlias == 0) {
             return;
@@ -205,20 +205,20 @@ final class Upstreams {
 
     /** Who was granted ahead will not answer. */
     void gaveUp(Channel channel) {
-        Stream stream = channel.stream;
+        StreamState stream = channel.stream;
         if (stream.ahead == channel) {
             stream.ahead = null;
             giveBackUnused(stream);
         }
     }
 
-    private void giveBackUnused(Stream stream) {
+    private void giveBackUnused(StreamState stream) {
         if (stream.upstream == null) {
             state.memory.giveBack(stream);
         }
     }
 
-    private void leave(Stream stream) {
+    private void leave(StreamState stream) {
         Channel before = stream.upstream;
         stream.upstream = null;
         state.memory.giveBack(stream);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node that is in no cluster finds one: whom it hails, where it joins, when it founds one, and what it tells its operator until then.
+ * How a node that is in no cluster finds one: whom it probes, where it joins, when it founds one, and what it tells its operator until then.
  * {@link MembershipCore} says what the rules are for.
  */
 final class ClusterSearch {
@@ -94,7 +94,7 @@ final class ClusterSearch {
         if (asked.isEmpty()) {
             found();
         } else {
-            effects.add(new MembershipEffect.Hail(asked));
+            effects.add(new MembershipEffect.Probe(asked));
             if (!wasMember && isOutOfReachOf(asked)) {
                 warn("is looking for its cluster at " + shortened(asked) + ", but " + outOfReach());
             }
@@ -134,7 +134,7 @@ final class ClusterSearch {
     }
 
     /**
-     * Another node was hailed and answers, or it hails.
+     * Another node was probed and answers, or it probes.
      *
      * @param inCluster whether it is in a cluster
      * @param searching whether this node looks for one
@@ -188,7 +188,7 @@ final class ClusterSearch {
         // More often than a member does: a cluster that was founded a moment ago must be noticed before this node
         // founds another one.
         if (!founded) {
-            effects.add(new MembershipEffect.Hail(asked()));
+            effects.add(new MembershipEffect.Probe(asked()));
         }
         // Whoever answers understands this node, and takes it in as soon as it can.
         if (nowNanos - lookedNanos >= settings.complainEvery().toNanos() && !isAnswered(nowNanos)) {

@@ -41,9 +41,9 @@ final class Downing {
      * What to do about the members that are not reached.
      *
      * @param down members to down
-     * @param stepOut whether this node is cut off from the larger part and leaves it
+     * @param downSelf whether this node is cut off from the larger part and leaves it
      */
-    record Verdict(Set<String> down, boolean stepOut) {
+    record Verdict(Set<String> down, boolean downSelf) {
         private static final Verdict NOTHING = new Verdict(Collections.emptySortedSet(), false);
         private static final Verdict STEP_OUT = new Verdict(Collections.emptySortedSet(), true);
     }

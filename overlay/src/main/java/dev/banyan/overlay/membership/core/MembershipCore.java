@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * ({@link Downing}) or downed gets a new ActorSystem and comes back here.
  *
  * <ul>
- *   <li>A node that starts hails its seeds and the members that its former life knew; one that was downed also every member it knew. It joins
+ *   <li>A node that starts probes its seeds and the members that its former life knew; one that was downed also every member it knew. It joins
  *       at the first that answers that it is in a cluster. Nodes that speak no common version never get so far.
  *   <li>If none of them is in a cluster when nodes start, seeds and former members found one, each when its turn comes: the first of them
  *       that is there takes in the others.
  *   <li>If none of them is in a cluster after a downing, the root of the island founds one, so that the island can take in new nodes: a tree
  *       has exactly one root. A node in no group has no root to wait for and founds one itself, not at the same moment as others.
- *   <li>A member hails, a few at a time, the addresses it knows that are not in its cluster. Of two clusters that meet, the members
+ *   <li>A member probes, a few at a time, the addresses it knows that are not in its cluster. Of two clusters that meet, the members
  *       of the smaller one move to the larger one. Where each has taken the other for dead, they hear nothing of each other but that; then
  *       one member goes over, and the others meet through it.
  * </ul>
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Single-threaded; outlives the ActorSystem. Time enters with the inputs and never decreases.
  */
 public final class MembershipCore {
-    private static final int HAILED_AT_ONCE = 4;
+    private static final int PROBED_AT_ONCE = 4;
 
     /** Other members are asked so often, once a second, which groups they are in. */
     private static final int GROUP_QUESTIONS_MAX = 5;
@@ -64,11 +64,11 @@ public final class MembershipCore {
     private boolean member;
     private boolean rebuilding;
     private boolean leaving;
-    private boolean steppedOut;
-    private int hailTurn;
+    private boolean downedSelf;
+    private int probeTurn;
     private int groupQuestions;
     private long lostNanos;
-    private long hailedNanos;
+    private long probedNanos;
     private long movesNanos;
     private long conflictNanos = Long.MAX_VALUE;
 
@@ -91,7 +91,7 @@ public final class MembershipCore {
     public List<MembershipEffect> started(long nowNanos) {
         member = false;
         rebuilding = false;
-        steppedOut = false;
+        downedSelf = false;
         movesBecause = null;
         downing.calm();
         peersAre(List.of());
@@ -115,7 +115,7 @@ public final class MembershipCore {
         peers.forEach(places::remember);
         if (isMember && !member) {
             member = true;
-            hailedNanos = nowNanos;
+            probedNanos = nowNanos;
             if (search.wasMember()) {
                 effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - lostNanos));
             }
@@ -148,7 +148,7 @@ public final class MembershipCore {
             if (!verdict.down().isEmpty()) {
                 effects.add(new MembershipEffect.Down(List.copyOf(verdict.down())));
             }
-            if (verdict.stepOut()) {
+            if (verdict.downSelf()) {
                 search.cutOff();
                 movesBecause =
                         "it could not reach the majority of its cluster for " + Durations.text(settings.downAfter());
@@ -213,7 +213,7 @@ public final class MembershipCore {
     }
 
     /**
-     * The node at this address was hailed and answers, or it hails, and speaks no version of the protocol that this one speaks: neither joins
+     * The node at this address was probed and answers, or it probes, and speaks no version of the protocol that this one speaks: neither joins
      * the other.
      *
      * @param obstacle which of both must be upgraded, in words
@@ -225,7 +225,7 @@ public final class MembershipCore {
     }
 
     /**
-     * Another node was hailed and answers, or it hails.
+     * Another node was probed and answers, or it probes.
      *
      * @param address where it is
      * @param other its cluster, perhaps another one than that of this node; nobody if it is in none
@@ -245,11 +245,11 @@ public final class MembershipCore {
     }
 
     /**
-     * Whether somebody listens at an address whose node this part of the cluster gave up; follows {@link MembershipEffect.Knock}. Where both have
+     * Whether somebody listens at an address whose node this part of the cluster gave up; follows {@link MembershipEffect.CheckPorts}. Where both have
      * given up each other, each drops all that the other says until it has another ActorSystem. So the two clusters never meet unless somebody
      * goes over.
      */
-    public List<MembershipEffect> knocked(long nowNanos, String address, boolean open) {
+    public List<MembershipEffect> portChecked(long nowNanos, String address, boolean open) {
         if (!open || !givenUp.contains(address)) {
             muteSince.remove(address);
         } else if (isSettled()) {
@@ -307,7 +307,7 @@ public final class MembershipCore {
         if (!started || rebuilding || leaving) {
             return List.of();
         }
-        if (movesBecause != null && !steppedOut && search.isAimedAtOneOf(addresses)) {
+        if (movesBecause != null && !downedSelf && search.isAimedAtOneOf(addresses)) {
             // The other one has come here.
             movesBecause = null;
             search.aimAt(null);
@@ -317,7 +317,7 @@ public final class MembershipCore {
             keep();
             askGroups();
             checkName(nowNanos);
-            hail(nowNanos);
+            probe(nowNanos);
         } else {
             search.tick(nowNanos);
         }
@@ -326,10 +326,10 @@ public final class MembershipCore {
 
     /** Steps out, so that those who stay behind do not wait for it; goes all the same if the cluster does not let it go. */
     private void move(long nowNanos, String because) {
-        if (!steppedOut && nowNanos >= movesNanos) {
-            steppedOut = true;
-            effects.add(new MembershipEffect.StepOut());
-        } else if (steppedOut && nowNanos - movesNanos >= settings.hailEvery().toNanos()) {
+        if (!downedSelf && nowNanos >= movesNanos) {
+            downedSelf = true;
+            effects.add(new MembershipEffect.DownSelf());
+        } else if (downedSelf && nowNanos - movesNanos >= settings.hailEvery().toNanos()) {
             rebuild(nowNanos, because);
         }
     }
@@ -341,7 +341,7 @@ public final class MembershipCore {
             List<String> asked = peers.stream()
                     .filter(peer -> peer.active() && peer.reachable())
                     .map(ClusterPeer::address)
-                    .limit(HAILED_AT_ONCE)
+                    .limit(PROBED_AT_ONCE)
                     .toList();
             if (!asked.isEmpty()) {
                 groupQuestions++;
@@ -357,30 +357,30 @@ public final class MembershipCore {
         }
     }
 
-    private void hail(long nowNanos) {
-        if (nowNanos - hailedNanos < settings.hailEvery().toNanos()) {
+    private void probe(long nowNanos) {
+        if (nowNanos - probedNanos < settings.hailEvery().toNanos()) {
             return;
         }
-        hailedNanos = nowNanos;
+        probedNanos = nowNanos;
         List<String> strangers = places.toComeBackTo(roots.values()).stream()
                 .filter(place -> !addresses.contains(place))
                 .toList();
-        Set<String> hailed = new LinkedHashSet<>();
-        for (int i = 0; i < Math.min(HAILED_AT_ONCE, strangers.size()); i++) {
-            hailed.add(strangers.get(Math.floorMod(hailTurn++, strangers.size())));
+        Set<String> probed = new LinkedHashSet<>();
+        for (int i = 0; i < Math.min(PROBED_AT_ONCE, strangers.size()); i++) {
+            probed.add(strangers.get(Math.floorMod(probeTurn++, strangers.size())));
         }
-        if (!hailed.isEmpty()) {
-            effects.add(new MembershipEffect.Hail(List.copyOf(hailed)));
+        if (!probed.isEmpty()) {
+            effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
         }
         if (!givenUp.isEmpty() && isLastOfItsPart()) {
             // The same ones until they are closed or answer, then others.
-            List<String> knocked = Stream.concat(muteSince.keySet().stream(), hailed.stream())
+            List<String> portChecked = Stream.concat(muteSince.keySet().stream(), probed.stream())
                     .filter(givenUp::contains)
                     .distinct()
-                    .limit(HAILED_AT_ONCE)
+                    .limit(PROBED_AT_ONCE)
                     .toList();
-            if (!knocked.isEmpty()) {
-                effects.add(new MembershipEffect.Knock(knocked));
+            if (!portChecked.isEmpty()) {
+                effects.add(new MembershipEffect.CheckPorts(portChecked));
             }
         }
     }

@@ -15,8 +15,8 @@ public sealed interface MembershipEffect {
         /** See {@link Down}. */
         void down(Down effect);
 
-        /** See {@link StepOut}. */
-        void stepOut(StepOut effect);
+        /** See {@link DownSelf}. */
+        void downSelf(DownSelf effect);
 
         /** See {@link Rebuild}. */
         void rebuild(Rebuild effect);
@@ -39,11 +39,11 @@ public sealed interface MembershipEffect {
         /** See {@link Remember}. */
         void remember(Remember effect);
 
-        /** See {@link Hail}. */
-        void hail(Hail effect);
+        /** See {@link Probe}. */
+        void probe(Probe effect);
 
-        /** See {@link Knock}. */
-        void knock(Knock effect);
+        /** See {@link CheckPorts}. */
+        void checkPorts(CheckPorts effect);
     }
 
     /** Calls the visitor's method for this effect. */
@@ -78,10 +78,10 @@ public sealed interface MembershipEffect {
     }
 
     /** Downs itself, so that those who stay behind do not wait for this node; {@link MembershipCore#removed} follows. */
-    record StepOut() implements MembershipEffect {
+    record DownSelf() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.stepOut(this);
+            visitor.downSelf(this);
         }
     }
 
@@ -125,26 +125,26 @@ public sealed interface MembershipEffect {
      * Asks these, which are not in this node's cluster, whether they are in another one; {@link MembershipCore#met} or
      * {@link MembershipCore#unfit} follows for those that answer.
      */
-    record Hail(List<String> addresses) implements MembershipEffect {
-        public Hail {
+    record Probe(List<String> addresses) implements MembershipEffect {
+        public Probe {
             addresses = List.copyOf(addresses);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.hail(this);
+            visitor.probe(this);
         }
     }
 
-    /** Finds out whether anybody listens at these addresses; {@link MembershipCore#knocked} follows for each. */
-    record Knock(List<String> addresses) implements MembershipEffect {
-        public Knock {
+    /** Finds out whether anybody listens at these addresses; {@link MembershipCore#portChecked} follows for each. */
+    record CheckPorts(List<String> addresses) implements MembershipEffect {
+        public CheckPorts {
             addresses = List.copyOf(addresses);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.knock(this);
+            visitor.checkPorts(this);
         }
     }
 

@@ -39,7 +39,7 @@ public final class StateCore {
     private final Presences presences = new Presences();
     private final RootWatch watch = new RootWatch();
     private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
-    private final Questions questions;
+    private final QueryRouter questions;
     private final Reader reader = new Reader();
     private final Removals removals = new Removals();
     private final Refusals refusals = new Refusals();
@@ -59,7 +59,7 @@ public final class StateCore {
         this.settings = settings;
         this.actions = actions;
         this.messageBytes = settings.messageBytesMax() / MESSAGE_PARTS;
-        this.questions = new Questions(this.self, messageBytes, actions);
+        this.questions = new QueryRouter(this.self, messageBytes, actions);
         this.life = self.incarnation();
     }
 

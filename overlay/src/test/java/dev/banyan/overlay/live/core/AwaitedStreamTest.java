@@ -15,9 +15,9 @@ class AwaitedStreamTest extends OneNode {
         return only(LiveFrame.Report.class, core.tick(now));
     }
 
-    private void takes(int bytes, Position last) {
+    private void takes(int bytes, StreamPosition last) {
         sends(1, last.offset() - bytes, bytes);
-        appended(STREAM, last, Position.UNKNOWN);
+        appended(STREAM, last, StreamPosition.UNKNOWN);
     }
 
     private void hasReportedAThousandBytes() {
@@ -28,9 +28,9 @@ class AwaitedStreamTest extends OneNode {
     @Test
     void whatNobodyWaitsForIsReportedLater() {
         hasReportedAThousandBytes();
-        takes(100, new Position(2, 1100));
+        takes(100, new StreamPosition(2, 1100));
         reportedAfter(1000);
-        takes(100, new Position(3, 1200));
+        takes(100, new StreamPosition(3, 1200));
 
         assertThat(reportedAfter(6)).isEmpty();
         assertThat(reportedAfter(50)).hasSize(1);
@@ -40,9 +40,9 @@ class AwaitedStreamTest extends OneNode {
     void whatAPublisherWaitsForIsReportedAtOnce() {
         hasReportedAThousandBytes();
         says(new LiveFrame.Awaited(1, 1200));
-        takes(100, new Position(2, 1100));
+        takes(100, new StreamPosition(2, 1100));
         reportedAfter(1000);
-        takes(100, new Position(3, 1200));
+        takes(100, new StreamPosition(3, 1200));
 
         assertThat(reportedAfter(6)).hasSize(1);
     }
@@ -52,7 +52,7 @@ class AwaitedStreamTest extends OneNode {
         StreamId own = new StreamId(TOPIC, ME, 1);
         core.linkOpened(++now, PARENT_LINK, OTHER, LinkRole.PARENT);
         core.publisherOpened(++now, own);
-        publishes(own, new Position(1, 100), 100);
+        publishes(own, new StreamPosition(1, 100), 100);
 
         List<LiveEffect> effects = core.receiptAsked(++now, own, 1, 100);
 
@@ -64,7 +64,7 @@ class AwaitedStreamTest extends OneNode {
     @Test
     void aNodeThatHearsOfItTellsItsOtherNeighbours() {
         opensAChild(OTHER_LINK, OTHER);
-        reports(OTHER_LINK, new Audience(TOPIC, 1, false));
+        reports(OTHER_LINK, new SubscriberCount(TOPIC, 1, false));
         holdingAThousandBytes();
 
         List<LiveEffect> effects = says(new LiveFrame.Awaited(1, 2000));

@@ -21,7 +21,7 @@ class LateSubscriberTest extends OneNode {
     private void rootOfAStream() {
         core.rootChanged(++now, true);
         opensAChild(LINK, PEER);
-        says(new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, LAST.offset(), 0, true));
+        says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, LAST.offset(), 0, true));
     }
 
     @Test
@@ -37,12 +37,12 @@ class LateSubscriberTest extends OneNode {
     }
 
     /** A subscriber asks for message 3 at a root that has just started; then a child tells of a stream that is so far. */
-    private List<Long> firstAtANewRoot(Position last) {
+    private List<Long> firstAtANewRoot(StreamPosition last) {
         core.rootChanged(++now, true);
         assertThat(firstOf(new StartAt(3))).isEmpty();
         opensAChild(LINK, PEER);
         List<LiveEffect> effects =
-                says(new LiveFrame.StreamTold(1, STREAM, Position.START, last, last.offset(), 0, true));
+                says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, last, last.offset(), 0, true));
         return only(LiveEffect.StreamStarted.class, effects).stream()
                 .map(LiveEffect.StreamStarted::fromNumber)
                 .toList();
@@ -64,7 +64,7 @@ class LateSubscriberTest extends OneNode {
 
     @Test
     void getsAllOfANewStreamThereWhicheverMessageItNames() {
-        assertThat(firstAtANewRoot(Position.START)).containsExactly(1L);
+        assertThat(firstAtANewRoot(StreamPosition.START)).containsExactly(1L);
     }
 
     @Test
@@ -73,9 +73,9 @@ class LateSubscriberTest extends OneNode {
         opensAChild(LINK, PEER);
         assertThat(firstOf(StartAt.LATEST)).isEmpty();
         List<LiveEffect> effects =
-                says(new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, LAST.offset(), 0, true));
+                says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, LAST.offset(), 0, true));
         assertThat(only(LiveEffect.StreamStarted.class, effects))
-                .containsExactly(new LiveEffect.StreamStarted(LATE, STREAM, Position.START, 1));
+                .containsExactly(new LiveEffect.StreamStarted(LATE, STREAM, StreamPosition.START, 1));
     }
 
     @Test
@@ -84,9 +84,10 @@ class LateSubscriberTest extends OneNode {
         core.linkClosed(++now, LINK, false);
         assertThat(firstOf(StartAt.LATEST)).isEmpty();
         opensAChild(LINK + 1, PEER);
-        Position later = new Position(LAST.number() + 5, LAST.offset() + 5000);
-        List<LiveEffect> effects =
-                says(LINK + 1, new LiveFrame.StreamTold(1, STREAM, Position.START, later, later.offset(), 0, true));
+        StreamPosition later = new StreamPosition(LAST.number() + 5, LAST.offset() + 5000);
+        List<LiveEffect> effects = says(
+                LINK + 1,
+                new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, later, later.offset(), 0, true));
         assertThat(only(LiveEffect.StreamStarted.class, effects))
                 .singleElement()
                 .satisfies(started -> assertThat(started.fromNumber()).isEqualTo(LAST.number() + 1));
@@ -96,15 +97,16 @@ class LateSubscriberTest extends OneNode {
     private void followingWhatHasReturned() {
         holdingAThousandBytes();
         says(new LiveFrame.TopicSynced(TOPIC));
-        Position lost = new Position(1, 1000);
+        StreamPosition lost = new StreamPosition(1, 1000);
         says(new LiveFrame.Ended(STREAM, lost, EndCause.LOST));
         says(new LiveFrame.Forget(STREAM, EndCause.LOST));
-        List<LiveEffect> effects = says(new LiveFrame.StreamTold(2, STREAM, Position.START, LAST, 3000, 0, true));
+        List<LiveEffect> effects =
+                says(new LiveFrame.StreamAnnounced(2, STREAM, StreamPosition.START, LAST, 3000, 0, true));
         assertThat(only(LiveEffect.StreamStarted.class, effects))
                 .containsExactly(
                         new LiveEffect.StreamStarted(SUBSCRIPTION, STREAM, lost, LiveEffect.StreamStarted.GO_ON));
         sends(2, 1000, 2000);
-        appended(STREAM, LAST, Position.UNKNOWN);
+        appended(STREAM, LAST, StreamPosition.UNKNOWN);
     }
 
     @Test

@@ -18,8 +18,8 @@ class LiveCoreTest extends OneNode {
         return core.linkOpened(++now, PARENT_LINK, FAR, LinkRole.PARENT);
     }
 
-    private static LiveCertificate ended(NodeId member, long number) {
-        return new LiveCertificate(member, number, Optional.empty(), false);
+    private static LiveMembershipRecord ended(NodeId member, long number) {
+        return new LiveMembershipRecord(member, number, Optional.empty(), false);
     }
 
     private void closesTheLink(List<LiveEffect> effects) {
@@ -31,9 +31,9 @@ class LiveCoreTest extends OneNode {
     void whatComesTogetherGoesOnTogether() {
         following();
         core.dataReceived(++now, LINK, 1, 0, 600, HANDLE);
-        core.appended(now, STREAM, new Position(0, 0), 1000);
+        core.appended(now, STREAM, new StreamPosition(0, 0), 1000);
         core.dataReceived(now, LINK, 1, 600, 400, HANDLE);
-        core.appended(now, STREAM, new Position(1, 1000), Position.UNKNOWN);
+        core.appended(now, STREAM, new StreamPosition(1, 1000), StreamPosition.UNKNOWN);
 
         List<LiveEffect> effects = core.settle(now);
 
@@ -46,7 +46,7 @@ class LiveCoreTest extends OneNode {
     void whatIsNoDataFindsAllBeforeItInOrder() {
         following();
         core.dataReceived(++now, LINK, 1, 0, 1000, HANDLE);
-        core.appended(now, STREAM, new Position(1, 1000), Position.UNKNOWN);
+        core.appended(now, STREAM, new StreamPosition(1, 1000), StreamPosition.UNKNOWN);
 
         List<LiveEffect> effects = core.unsubscribed(++now, SUBSCRIPTION);
 
@@ -61,7 +61,7 @@ class LiveCoreTest extends OneNode {
         List<LiveEffect> effects = sends(1, 0, 1000);
         assertThat(only(LiveEffect.Append.class, effects))
                 .containsExactly(new LiveEffect.Append(STREAM, HANDLE, 0, 1000));
-        List<LiveEffect> appended = appended(STREAM, new Position(1, 1000), Position.UNKNOWN);
+        List<LiveEffect> appended = appended(STREAM, new StreamPosition(1, 1000), StreamPosition.UNKNOWN);
         assertThat(only(LiveEffect.Deliver.class, appended))
                 .containsExactly(new LiveEffect.Deliver(SUBSCRIPTION, STREAM, 0, 1000));
     }
@@ -75,7 +75,8 @@ class LiveCoreTest extends OneNode {
             assertThat(grant.until()).isGreaterThan(1000);
         });
 
-        LiveFrame told = new LiveFrame.StreamTold(1, STREAM, Position.START, new Position(2, 2000), 2000, 0, true);
+        LiveFrame told = new LiveFrame.StreamAnnounced(
+                1, STREAM, StreamPosition.START, new StreamPosition(2, 2000), 2000, 0, true);
         says(PARENT_LINK, told);
         List<LiveEffect> effects = sends(PARENT_LINK, 1, 1000, 1000);
         assertThat(only(LiveEffect.Append.class, effects))
@@ -87,7 +88,8 @@ class LiveCoreTest extends OneNode {
     void takesBackWhatItAllowedANewParentThatHasNothing() {
         holdingAThousandBytes();
         changesTheParent();
-        LiveFrame nothing = new LiveFrame.StreamTold(1, STREAM, Position.START, Position.START, -1, 0, false);
+        LiveFrame nothing =
+                new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, -1, 0, false);
         List<LiveEffect> effects = says(PARENT_LINK, nothing);
         assertThat(only(LiveFrame.Revoke.class, effects)).containsExactly(new LiveFrame.Revoke(1));
         StreamStatus status = inside().status(STREAM);
@@ -99,7 +101,8 @@ class LiveCoreTest extends OneNode {
     void sendsAtOnceToAChildThatGrantsAhead() {
         holdingAThousandBytes();
         opensAChild(OTHER_LINK, OTHER);
-        LiveFrame told = new LiveFrame.StreamTold(1, STREAM, Position.START, Position.START, 300, 0, false);
+        LiveFrame told =
+                new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 300, 0, false);
         says(OTHER_LINK, told);
         List<LiveEffect> effects = says(OTHER_LINK, new LiveFrame.GrantAhead(1, 300, 900));
         assertThat(only(LiveEffect.SendData.class, effects))
@@ -144,8 +147,8 @@ class LiveCoreTest extends OneNode {
     @Test
     void closesALinkThatGivesAnAliasOutOfOrder() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
-        closesTheLink(
-                says(new LiveFrame.StreamTold(Integer.MAX_VALUE, STREAM, Position.START, Position.START, 0, 0, true)));
+        closesTheLink(says(new LiveFrame.StreamAnnounced(
+                Integer.MAX_VALUE, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true)));
     }
 
     @Test
@@ -171,20 +174,20 @@ class LiveCoreTest extends OneNode {
         StreamId own = new StreamId(TOPIC, ME, 1);
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.publisherOpened(++now, own);
-        closesTheLink(says(new LiveFrame.Ended(own, Position.START, EndCause.CLOSED)));
-        publishes(own, new Position(1, 100), 100);
+        closesTheLink(says(new LiveFrame.Ended(own, StreamPosition.START, EndCause.CLOSED)));
+        publishes(own, new StreamPosition(1, 100), 100);
         assertThat(statusOf(own).have()).isEqualTo(100);
     }
 
     @Test
     void believesNoReportAboutStreamsThatWereNotTold() {
         core.linkOpened(++now, LINK, PEER, LinkRole.CHILD);
-        LiveCertificate certificate = new LiveCertificate(PEER, 1, Optional.of(ME), false);
+        LiveMembershipRecord memberRecord = new LiveMembershipRecord(PEER, 1, Optional.of(ME), false);
         says(new LiveFrame.Report(
                 0,
-                List.of(certificate),
+                List.of(memberRecord),
                 List.of(),
-                List.of(new Extent(5, 1L << 60, new Position(1, 1L << 60), false, 0)),
+                List.of(new Extent(5, 1L << 60, new StreamPosition(1, 1L << 60), false, 0)),
                 List.of()));
         assertThat(inside().counts(PEER)).isTrue();
         assertThat(inside().status(STREAM)).isNull();
@@ -257,7 +260,7 @@ class LiveCoreTest extends OneNode {
         assertThat(only(LiveFrame.Report.class, effects)).isEmpty();
         now += SECOND;
         assertThat(only(LiveFrame.Report.class, core.tick(++now)))
-                .flatExtracting(LiveFrame.Report::certificates)
+                .flatExtracting(LiveFrame.Report::memberRecords)
                 .containsExactlyInAnyOrder(ended(OTHER, 1), ended(PEER, 2));
     }
 
@@ -266,7 +269,7 @@ class LiveCoreTest extends OneNode {
         Departed slow = new Departed(FAR, Optional.of(STREAM), Departed.Cause.DEMOTED);
         following();
         opensAChild(OTHER_LINK, OTHER);
-        LiveCertificate child = under(ME, OTHER, 1);
+        LiveMembershipRecord child = under(ME, OTHER, 1);
         says(OTHER_LINK, new LiveFrame.Report(1, List.of(child), List.of(), List.of(), List.of(slow)));
         now += SECOND;
         core.tick(++now);
@@ -294,7 +297,8 @@ class LiveCoreTest extends OneNode {
         now += SECOND;
         assertThat(audiencesIn(core.unsubscribed(++now, SUBSCRIPTION))).isEmpty();
         now += SECOND;
-        assertThat(audiencesIn(says(new LiveFrame.TopicSynced(TOPIC)))).containsExactly(new Audience(TOPIC, 0, false));
+        assertThat(audiencesIn(says(new LiveFrame.TopicSynced(TOPIC))))
+                .containsExactly(new SubscriberCount(TOPIC, 0, false));
     }
 
     @Test
@@ -308,7 +312,7 @@ class LiveCoreTest extends OneNode {
         core.subscribed(++now, SUBSCRIPTION + 1, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
         now += SECOND;
         assertThat(audiencesIn(core.tick(++now)))
-                .containsExactly(new Audience(TOPIC, 0, false), new Audience(TOPIC, 1, false));
+                .containsExactly(new SubscriberCount(TOPIC, 0, false), new SubscriberCount(TOPIC, 1, false));
         assertThat(only(LiveEffect.SubscriptionReady.class, says(new LiveFrame.TopicSynced(TOPIC))))
                 .containsExactly(new LiveEffect.SubscriptionReady(SUBSCRIPTION + 1));
     }
@@ -318,7 +322,7 @@ class LiveCoreTest extends OneNode {
         core = withSettings("banyan.live.topic-limit = 1");
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
         opensAChild(LINK, PEER);
-        assertThat(only(LiveFrame.TopicSynced.class, reports(LINK, new Audience("another", 1, false))))
+        assertThat(only(LiveFrame.TopicSynced.class, reports(LINK, new SubscriberCount("another", 1, false))))
                 .containsExactly(new LiveFrame.TopicSynced("another"));
     }
 
@@ -326,7 +330,7 @@ class LiveCoreTest extends OneNode {
     void tellsOfAFloorAsFarAsItsParentHasSaidThoughAChildKnowsOfMore() {
         following();
         opensAChild(OTHER_LINK, OTHER);
-        says(OTHER_LINK, new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, 3000, 2000, false));
+        says(OTHER_LINK, new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 2000, false));
         now += SECOND;
         Floor said = new Floor(1, 1000, false, 2);
         List<LiveEffect> effects = says(new LiveFrame.Floors(new RootTerm(PEER, 1), List.of(said)));
@@ -335,7 +339,7 @@ class LiveCoreTest extends OneNode {
                 .containsExactly(said);
     }
 
-    private static List<Audience> audiencesIn(List<LiveEffect> effects) {
+    private static List<SubscriberCount> audiencesIn(List<LiveEffect> effects) {
         return only(LiveFrame.Report.class, effects).stream()
                 .flatMap(report -> report.topics().stream())
                 .toList();
@@ -344,7 +348,8 @@ class LiveCoreTest extends OneNode {
     @Test
     void grantsAgainToOneThatSaysWhatItHasInsteadOfSendingIt() {
         holdingAThousandBytes();
-        List<LiveEffect> effects = says(new LiveFrame.Positions(List.of(new Held(1, new Position(1, 1000), 3000))));
+        List<LiveEffect> effects =
+                says(new LiveFrame.Positions(List.of(new HeldRange(1, new StreamPosition(1, 1000), 3000))));
         assertThat(only(LiveFrame.Grant.class, effects)).singleElement().returns(1000L, LiveFrame.Grant::from);
     }
 
@@ -357,14 +362,14 @@ class LiveCoreTest extends OneNode {
             int bytes = (int) (statusOf(STREAM).limit() - have);
             sends(1, have, bytes);
             have += bytes;
-            appended(STREAM, new Position(i, have), Position.UNKNOWN);
+            appended(STREAM, new StreamPosition(i, have), StreamPosition.UNKNOWN);
             core.granted(++now, SUBSCRIPTION, have + (1 << 20));
         }
         long until = only(LiveFrame.GrantAhead.class, changesTheParent()).get(0).until();
-        Position end = new Position(5, have);
+        StreamPosition end = new StreamPosition(5, have);
         says(PARENT_LINK, new LiveFrame.Ended(STREAM, end, EndCause.LOST));
         says(PARENT_LINK, new LiveFrame.Forget(STREAM, EndCause.LOST));
-        LiveFrame told = new LiveFrame.StreamTold(1, STREAM, Position.START, end, until, 0, false);
+        LiveFrame told = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, end, until, 0, false);
         says(PARENT_LINK, told);
         sends(PARENT_LINK, 1, have, (int) (until - have));
         assertThat(core.use().totals().protocolErrors()).isZero();
@@ -375,7 +380,7 @@ class LiveCoreTest extends OneNode {
         holdingAThousandBytes();
         long until = only(LiveFrame.GrantAhead.class, changesTheParent()).get(0).until();
         opensAChild(OTHER_LINK, OTHER);
-        says(OTHER_LINK, new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, 3000, 0, false));
+        says(OTHER_LINK, new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, false));
         core.linkClosed(++now, OTHER_LINK, true);
         assertThat(statusOf(STREAM).limit()).isEqualTo(until);
     }
@@ -386,7 +391,7 @@ class LiveCoreTest extends OneNode {
         changesTheParent();
         assertThat(only(LiveEffect.Discard.class, core.unsubscribed(++now, SUBSCRIPTION)))
                 .isEmpty();
-        LiveFrame told = new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, 3000, 0, true);
+        LiveFrame told = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, true);
         List<LiveEffect> effects = says(PARENT_LINK, told);
         assertThat(only(LiveFrame.Revoke.class, effects)).hasSize(1);
         assertThat(only(LiveEffect.Discard.class, effects)).hasSize(1);
@@ -396,7 +401,7 @@ class LiveCoreTest extends OneNode {
     void givesToOthersWhatItTakesBackFromAStreamThatDoesNotUseIt() {
         usingMostOfLittleMemory();
         StreamId other = new StreamId(TOPIC, PEER, 2);
-        says(new LiveFrame.StreamTold(2, other, Position.START, Position.START, 0, 0, true));
+        says(new LiveFrame.StreamAnnounced(2, other, StreamPosition.START, StreamPosition.START, 0, 0, true));
         long before = statusOf(other).limit();
         now += SECOND;
         core.tick(++now);
@@ -408,7 +413,7 @@ class LiveCoreTest extends OneNode {
         usingMostOfLittleMemory();
         long until = only(LiveFrame.GrantAhead.class, changesTheParent()).get(0).until();
         opensAChild(OTHER_LINK, OTHER);
-        says(OTHER_LINK, new LiveFrame.StreamTold(1, STREAM, Position.START, LAST, 1 << 20, 0, false));
+        says(OTHER_LINK, new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 1 << 20, 0, false));
         core.publisherOpened(++now, new StreamId(TOPIC, ME, 1));
         now += SECOND;
         core.tick(++now);
@@ -420,7 +425,7 @@ class LiveCoreTest extends OneNode {
                 + " replay = 0, memory = 32 KiB, stream-limit = 2 }");
         following();
         sends(1, 0, 16 << 10);
-        appended(STREAM, new Position(1, 16 << 10), Position.UNKNOWN);
+        appended(STREAM, new StreamPosition(1, 16 << 10), StreamPosition.UNKNOWN);
     }
 
     private StreamStatus statusOf(StreamId stream) {
@@ -431,7 +436,7 @@ class LiveCoreTest extends OneNode {
     void speaksAsAnotherEachTimeItBecomesRoot() {
         core.publisherOpened(++now, new StreamId(TOPIC, ME, 1));
         opensAChild(LINK, PEER);
-        reports(LINK, new Audience(TOPIC, 1, false));
+        reports(LINK, new SubscriberCount(TOPIC, 1, false));
         RootTerm first = termAfterOneAsChild();
         assertThat(first.root()).isEqualTo(ME);
         assertThat(termAfterOneAsChild()).isNotEqualTo(first);
@@ -452,8 +457,8 @@ class LiveCoreTest extends OneNode {
         following();
         List<LiveEffect> effects = List.of();
         for (int i = 2; i <= 1025; i++) {
-            effects = says(new LiveFrame.StreamTold(
-                    i, new StreamId(TOPIC, PEER, i), Position.START, Position.START, 0, 0, true));
+            effects = says(new LiveFrame.StreamAnnounced(
+                    i, new StreamId(TOPIC, PEER, i), StreamPosition.START, StreamPosition.START, 0, 0, true));
         }
         assertThat(only(LiveEffect.Refused.class, effects))
                 .singleElement()
@@ -466,11 +471,11 @@ class LiveCoreTest extends OneNode {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.publisherOpened(++now, new StreamId(TOPIC, ME, 1));
         says(new LiveFrame.Ignored(1));
-        assertThat(only(LiveFrame.StreamTold.class, says(new LiveFrame.Ignored(2))))
+        assertThat(only(LiveFrame.StreamAnnounced.class, says(new LiveFrame.Ignored(2))))
                 .isEmpty();
         now += 10 * SECOND;
-        assertThat(only(LiveFrame.StreamTold.class, core.tick(++now)))
-                .extracting(LiveFrame.StreamTold::alias)
+        assertThat(only(LiveFrame.StreamAnnounced.class, core.tick(++now)))
+                .extracting(LiveFrame.StreamAnnounced::alias)
                 .containsExactly(3);
     }
 
@@ -480,7 +485,7 @@ class LiveCoreTest extends OneNode {
         core.rootChanged(++now, true);
         List<LiveEffect> opened = core.publisherOpened(++now, own);
         assertThat(only(LiveEffect.PublisherMay.class, opened)).isNotEmpty();
-        publishes(own, new Position(1, 100), 100);
+        publishes(own, new StreamPosition(1, 100), 100);
         core.receiptAsked(++now, own, 1, 100);
         now += 3_000_000_000L;
         assertThat(only(LiveEffect.ReceiptReady.class, core.tick(++now)))
@@ -495,19 +500,19 @@ class LiveCoreTest extends OneNode {
         core.rootChanged(++now, true);
         now += 3 * SECOND;
         reports(LINK, under(ME, PEER, 1));
-        reports(LINK, new Audience(TOPIC, 1, false));
+        reports(LINK, new SubscriberCount(TOPIC, 1, false));
         long end = 0;
         long number = 0;
         List<LiveEffect> effects = core.publisherOpened(++now, own);
         for (long room = room(effects, end); room > end; room = room(effects, end)) {
-            effects = publishes(own, new Position(++number, room), (int) (room - end));
+            effects = publishes(own, new StreamPosition(++number, room), (int) (room - end));
             end = room;
         }
         now += 2 * SECOND;
         assertThat(only(LiveEffect.NeighbourDemoted.class, core.tick(++now))).hasSize(1);
 
         core.linkClosed(++now, LINK, false);
-        publishes(own, new Position(++number, end + 100), 100);
+        publishes(own, new StreamPosition(++number, end + 100), 100);
         core.receiptAsked(++now, own, number, end + 100);
         now += SECOND / 10;
         assertThat(only(LiveEffect.ReceiptReady.class, core.tick(++now)))

@@ -23,7 +23,7 @@ abstract class OneNode {
     static final NodeId PEER = new NodeId("peer", 1, "peer:1");
     static final NodeId OTHER = new NodeId("other", 1, "other:1");
     static final NodeId FAR = new NodeId("far", 1, "far:1");
-    static final Position LAST = new Position(3, 3000);
+    static final StreamPosition LAST = new StreamPosition(3, 3000);
     static final StreamId STREAM = new StreamId(TOPIC, PEER, 1);
 
     LiveCore core = withSettings("");
@@ -46,7 +46,7 @@ abstract class OneNode {
         return effects;
     }
 
-    List<LiveEffect> appended(StreamId stream, Position last, long nextEnd) {
+    List<LiveEffect> appended(StreamId stream, StreamPosition last, long nextEnd) {
         return settled(core.appended(++now, stream, last, nextEnd));
     }
 
@@ -71,33 +71,33 @@ abstract class OneNode {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
         core.granted(++now, SUBSCRIPTION, 1 << 20);
-        return says(new LiveFrame.StreamTold(1, STREAM, Position.START, Position.START, 0, 0, true));
+        return says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true));
     }
 
     void holdingAThousandBytes() {
         following();
         sends(1, 0, 1000);
-        appended(STREAM, new Position(1, 1000), Position.UNKNOWN);
+        appended(STREAM, new StreamPosition(1, 1000), StreamPosition.UNKNOWN);
     }
 
     /** A message, or several, of a publisher of this node. */
-    List<LiveEffect> publishes(StreamId own, Position last, int bytes) {
-        return settled(core.published(++now, own, bytes, last, Position.UNKNOWN));
+    List<LiveEffect> publishes(StreamId own, StreamPosition last, int bytes) {
+        return settled(core.published(++now, own, bytes, last, StreamPosition.UNKNOWN));
     }
 
     void opensAChild(int link, NodeId peer) {
         core.linkOpened(++now, link, peer, LinkRole.CHILD);
     }
 
-    static LiveCertificate under(NodeId parent, NodeId member, long number) {
-        return new LiveCertificate(member, number, Optional.of(parent), false);
+    static LiveMembershipRecord under(NodeId parent, NodeId member, long number) {
+        return new LiveMembershipRecord(member, number, Optional.of(parent), false);
     }
 
-    List<LiveEffect> reports(int link, LiveCertificate... certificates) {
-        return says(link, new LiveFrame.Report(0, List.of(certificates), List.of(), List.of(), List.of()));
+    List<LiveEffect> reports(int link, LiveMembershipRecord... memberRecords) {
+        return says(link, new LiveFrame.Report(0, List.of(memberRecords), List.of(), List.of(), List.of()));
     }
 
-    List<LiveEffect> reports(int link, Audience audience) {
+    List<LiveEffect> reports(int link, SubscriberCount audience) {
         return says(link, new LiveFrame.Report(0, List.of(), List.of(audience), List.of(), List.of()));
     }
 

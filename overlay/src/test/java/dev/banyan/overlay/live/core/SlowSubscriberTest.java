@@ -17,7 +17,7 @@ class SlowSubscriberTest extends OneNode {
     private static final StreamId OWN = new StreamId(TOPIC, ME, 1);
     private static final long TAKEN = 1000;
 
-    private Position end = Position.START;
+    private StreamPosition end = StreamPosition.START;
 
     /** The root of a group publishes as fast as it may; its own subscription has taken a little. */
     private List<LiveEffect> publishesForAMinute() {
@@ -40,7 +40,7 @@ class SlowSubscriberTest extends OneNode {
             long room = room(OWN);
             if (room > end.offset()) {
                 int bytes = (int) (room - end.offset());
-                end = new Position(end.number() + 1, room);
+                end = new StreamPosition(end.number() + 1, room);
                 effects.addAll(publishes(OWN, end, bytes));
             }
         }
@@ -143,11 +143,11 @@ class SlowSubscriberTest extends OneNode {
     void isNamedToPublishersThatWaitForAReceipt() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
-        says(new LiveFrame.StreamTold(1, STREAM, Position.START, Position.START, 0, 0, true));
+        says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true));
         for (long room = room(STREAM); room > end.offset(); room = room(STREAM)) {
             sends(1, end.offset(), (int) (room - end.offset()));
-            end = new Position(end.number() + 1, room);
-            appended(STREAM, end, Position.UNKNOWN);
+            end = new StreamPosition(end.number() + 1, room);
+            appended(STREAM, end, StreamPosition.UNKNOWN);
         }
         now += 2 * SECOND;
         assertThat(only(LiveFrame.Report.class, core.tick(++now)))

@@ -59,7 +59,7 @@ class DowningTest {
         for (int i = 0; i < seconds; i++) {
             second++;
             Downing.Verdict verdict = look();
-            if (verdict.stepOut()) {
+            if (verdict.downSelf()) {
                 return "steps out";
             }
             if (!verdict.down().isEmpty()) {
@@ -197,7 +197,7 @@ class DowningTest {
         ClusterPicture seenByC = new ClusterPicture(
                 "c", true, members, List.of(new Observation("c", "a"), new Observation("d", "b")), Set.of("c", "d"));
         other.judge(0, seenByC);
-        assertThat(other.judge(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByC).stepOut())
+        assertThat(other.judge(TimeUnit.SECONDS.toNanos(DOWN_AFTER), seenByC).downSelf())
                 .isTrue();
     }
 
@@ -331,7 +331,7 @@ class DowningTest {
                                 new ClusterPicture(member, member.equals(leader), seen, broken, alive));
                 cluster.keySet().removeAll(verdict.down());
                 left.keySet().removeAll(verdict.down());
-                if (verdict.stepOut()) {
+                if (verdict.downSelf()) {
                     cluster.remove(member);
                     left.remove(member);
                 }

@@ -52,7 +52,7 @@ class MembershipCoreTest {
             effects.addAll(core.tick(nowNanos));
         }
         effects.removeIf(e -> e instanceof MembershipEffect.Remember
-                || e instanceof MembershipEffect.Hail
+                || e instanceof MembershipEffect.Probe
                 || e instanceof MembershipEffect.Look);
         return effects;
     }
@@ -67,7 +67,7 @@ class MembershipCoreTest {
 
     @Test
     void aNodeWithSeedsAsksThemAndFoundsNothing() {
-        assertThat(core.started(0)).containsExactly(new MembershipEffect.Hail(List.of("s1:1", "s2:1")));
+        assertThat(core.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1")));
         core.treeChanged("g", new TreeEvent.RootChanged(SELF));
         assertThat(pass(3600)).hasOnlyElementsOfType(MembershipEffect.Warn.class);
     }
@@ -98,7 +98,7 @@ class MembershipCoreTest {
 
         MembershipCore amongNeighbours =
                 new MembershipCore(local, List.of("localhost:1", "[::1]:1"), List.of(), SETTINGS, FIRST_TURN);
-        assertThat(amongNeighbours.started(0)).singleElement().isInstanceOf(MembershipEffect.Hail.class);
+        assertThat(amongNeighbours.started(0)).singleElement().isInstanceOf(MembershipEffect.Probe.class);
         assertThat(amongNeighbours.waitsFor(0)).doesNotContain("127.0.0.1");
     }
 
@@ -113,9 +113,9 @@ class MembershipCoreTest {
     @Test
     void aLaterLifeAsksTheMembersThatTheFormerOneKnew() {
         MembershipCore later = new MembershipCore(SELF, List.of("s1:1"), List.of("m1:1", "s1:1"), SETTINGS, FIRST_TURN);
-        assertThat(later.started(0)).containsExactly(new MembershipEffect.Hail(List.of("s1:1", "m1:1")));
+        assertThat(later.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "m1:1")));
         MembershipCore founder = new MembershipCore(SELF, List.of(), List.of("m1:1"), SETTINGS, FIRST_TURN);
-        assertThat(founder.started(0)).containsExactly(new MembershipEffect.Hail(List.of("m1:1")));
+        assertThat(founder.started(0)).containsExactly(new MembershipEffect.Probe(List.of("m1:1")));
     }
 
     @Test
@@ -134,7 +134,7 @@ class MembershipCoreTest {
         changed(node("a", 1), node("b", 2));
         assertThat(core.removed(nowNanos)).singleElement().isInstanceOf(MembershipEffect.Rebuild.class);
         assertThat(core.started(nowNanos))
-                .containsExactly(new MembershipEffect.Hail(List.of("s1:1", "s2:1", "host1:1", "host2:1")));
+                .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1", "host2:1")));
     }
 
     @Test
@@ -145,7 +145,7 @@ class MembershipCoreTest {
                 nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.1.0")));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
-                .containsExactly(new MembershipEffect.Hail(List.of("s1:1", "s2:1", "host1:1")));
+                .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
     }
 
     @Test
@@ -156,7 +156,7 @@ class MembershipCoreTest {
                 nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.1.0")));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
-                .containsExactly(new MembershipEffect.Hail(List.of("s1:1", "s2:1", "host2:1")));
+                .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host2:1")));
     }
 
     @Test
@@ -165,7 +165,7 @@ class MembershipCoreTest {
         founder.started(0);
         founder.changed(0, true, List.of(peer(node("a", 1))));
         founder.removed(0);
-        assertThat(founder.started(0)).containsExactly(new MembershipEffect.Hail(List.of("host1:1")));
+        assertThat(founder.started(0)).containsExactly(new MembershipEffect.Probe(List.of("host1:1")));
     }
 
     @Test
@@ -236,7 +236,7 @@ class MembershipCoreTest {
     void nobodyFoundsAClusterWhileSomebodyAnswersThatItIsInOne() {
         MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
         assertThat(second.size().members()).as("draws nobody").isZero();
-        assertThat(second.tick(1)).containsExactly(new MembershipEffect.Hail(List.of("a:1")));
+        assertThat(second.tick(1)).containsExactly(new MembershipEffect.Probe(List.of("a:1")));
         second.met(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(1, "a:1"));
         assertThat(foundsAfter(second))
                 .as("a has gone meanwhile")
@@ -319,7 +319,7 @@ class MembershipCoreTest {
         core.troubled(0, alone);
         nowNanos = TimeUnit.SECONDS.toNanos(60);
         core.troubled(nowNanos, alone);
-        assertThat(pass(1)).containsExactly(new MembershipEffect.StepOut());
+        assertThat(pass(1)).containsExactly(new MembershipEffect.DownSelf());
         assertThat(core.removed(nowNanos))
                 .singleElement()
                 .satisfies(effect ->
@@ -343,10 +343,10 @@ class MembershipCoreTest {
         for (int second = 1; second < 600; second++) {
             long now = TimeUnit.SECONDS.toNanos(second);
             for (MembershipEffect effect : member.tick(now)) {
-                if (effect instanceof MembershipEffect.StepOut) {
+                if (effect instanceof MembershipEffect.DownSelf) {
                     return second;
-                } else if (effect instanceof MembershipEffect.Knock knock) {
-                    knock.addresses().forEach(address -> member.knocked(now, address, true));
+                } else if (effect instanceof MembershipEffect.CheckPorts checkPorts) {
+                    checkPorts.addresses().forEach(address -> member.portChecked(now, address, true));
                 }
             }
         }
@@ -359,7 +359,7 @@ class MembershipCoreTest {
         MembershipCore first = givingUp("a:1");
         assertThat(goesOverAfter(first)).isEqualTo(31);
         first.removed(0);
-        assertThat(first.started(0)).containsExactly(new MembershipEffect.Hail(List.of("a:1")));
+        assertThat(first.started(0)).containsExactly(new MembershipEffect.Probe(List.of("a:1")));
         assertThat(goesOverAfter(givingUp("x:1")))
                 .as("the lower address waits for the other")
                 .isEqualTo(71);
@@ -414,15 +414,15 @@ class MembershipCoreTest {
                 SELF, List.of("s1:1", "s2:1", "s3:1", "host1:1"), List.of("f1:1", "f2:1"), SETTINGS, FIRST_TURN);
         many.started(0);
         many.changed(0, true, List.of(peer(node("a", 1))));
-        assertThat(hailed(many, 10)).containsExactly("s1:1", "s2:1", "s3:1", "f1:1");
-        assertThat(hailed(many, 15)).isEmpty();
-        assertThat(hailed(many, 20)).containsExactly("f2:1", "s1:1", "s2:1", "s3:1");
+        assertThat(probed(many, 10)).containsExactly("s1:1", "s2:1", "s3:1", "f1:1");
+        assertThat(probed(many, 15)).isEmpty();
+        assertThat(probed(many, 20)).containsExactly("f2:1", "s1:1", "s2:1", "s3:1");
     }
 
-    private static List<String> hailed(MembershipCore core, long second) {
+    private static List<String> probed(MembershipCore core, long second) {
         return core.tick(TimeUnit.SECONDS.toNanos(second)).stream()
-                .filter(MembershipEffect.Hail.class::isInstance)
-                .flatMap(e -> ((MembershipEffect.Hail) e).addresses().stream())
+                .filter(MembershipEffect.Probe.class::isInstance)
+                .flatMap(e -> ((MembershipEffect.Probe) e).addresses().stream())
                 .toList();
     }
 
@@ -431,7 +431,7 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1));
         core.met(nowNanos, "x:1", new ClusterSize(3, "x:1"));
-        assertThat(pass(10)).containsExactly(new MembershipEffect.StepOut());
+        assertThat(pass(10)).containsExactly(new MembershipEffect.DownSelf());
         assertThat(core.removed(nowNanos))
                 .singleElement()
                 .satisfies(effect -> assertThat(((MembershipEffect.Rebuild) effect).cause())
@@ -462,7 +462,7 @@ class MembershipCoreTest {
         core.met(nowNanos, "host1:1", new ClusterSize(9, "host1:1"));
         assertThat(pass(100)).isEmpty();
         core.met(nowNanos, "a:1", new ClusterSize(2, "a:1"));
-        assertThat(pass(12)).first().isEqualTo(new MembershipEffect.StepOut());
+        assertThat(pass(12)).first().isEqualTo(new MembershipEffect.DownSelf());
     }
 
     @Test

@@ -1,0 +1,135 @@
+package dev.banyan.bench.live.node;
+
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Summary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The members of one contestant, alone on the machine: started one after the other, left alone, and then looked at. */
+final class NodeTurn implements AutoCloseable {
+    private static final int DIGITS = 3;
+
+    private final Contestant contestant;
+    private final NodeBenchOptions options;
+    private final Installation installation;
+    private final Path directory;
+    private final Consumer<String> progress;
+    private final JvmTools tools = new JvmTools();
+    private final List<MemberProcess> members = new ArrayList<>();
+    private final List<MemberProcess.Start> starts = new ArrayList<>();
+
+    /**
+     * @param directory of this contestant alone
+     * @param progress is told what is going on
+     */
+    NodeTurn(
+            Contestant contestant,
+            NodeBenchOptions options,
+            Installation installation,
+            Path directory,
+            Consumer<String> progress) {
+        this.contestant = contestant;
+        this.options = options;
+        this.installation = installation;
+        this.directory = directory;
+        this.progress = progress;
+    }
+
+    /** @throws BenchException if a member fails */
+    NodeCosts measure() throws IOException {
+        for (int i = 1; i <= options.nodes(); i++) {
+            progress.accept("starting node " + i + " of " + options.nodes());
+            MemberProcess member =
+                    start("node-" + i, starts.isEmpty() ? "" : starts.get(0).address());
+            members.add(member);
+            starts.add(member.awaitMember());
+        }
+        progress.accept("idle");
+        List<IdleWindow> idle = watchIdle();
+        members.forEach(MemberProcess::requireAlive);
+        progress.accept("measuring memory");
+        return figures(idle);
+    }
+
+    private MemberProcess start(String name, String first) throws IOException {
+        return contestant.mainClass().isEmpty()
+                ? CommandMember.start(name, first, installation, directory)
+                : new LibraryMember(name, contestant.mainClass(), first, directory);
+    }
+
+    /** @return one per member; none where the system does not show threads */
+    private List<IdleWindow> watchIdle() {
+        Pause.of(options.settling());
+        List<Optional<ProcessWork>> begin =
+                members.stream().map(member -> ProcessWork.of(member.pid())).toList();
+        Pause.of(options.window());
+        List<IdleWindow> windows = new ArrayList<>();
+        for (int i = 0; i < members.size(); i++) {
+            Optional<ProcessWork> end = ProcessWork.of(members.get(i).pid());
+            if (begin.get(i).isPresent() && end.isPresent()) {
+                windows.add(IdleWindow.between(begin.get(i).get(), end.get()));
+            }
+        }
+        return windows;
+    }
+
+    private NodeCosts figures(List<IdleWindow> idle) {
+        List<Long> pids = members.stream().map(MemberProcess::pid).toList();
+        // Before jcmd makes the members work.
+        List<Long> resident = pids.stream()
+                .flatMap(pid -> ProcessWork.residentBytes(pid).stream())
+                .toList();
+        long last = pids.get(pids.size() - 1);
+        return new NodeCosts(
+                Summary.round(starts.get(0).seconds(), DIGITS),
+                summary(starts.subList(1, starts.size()).stream()
+                        .map(MemberProcess.Start::seconds)
+                        .toList()),
+                summary(starts.stream()
+                        .map(MemberProcess.Start::cpuSeconds)
+                        .filter(Double::isFinite)
+                        .toList()),
+                summary(idle.stream().map(IdleWindow::cpuPercent).toList()),
+                summary(idle.stream().map(IdleWindow::wakeUpsPerSecond).toList()),
+                summary(resident),
+                summary(pids.stream()
+                        .flatMap(pid -> tools.liveHeapBytes(pid).stream())
+                        .toList()),
+                summary(pids.stream()
+                        .flatMap(pid -> tools.loadedClasses(pid).stream())
+                        .toList()),
+                summary(idle.stream().map(window -> window.threads().size()).toList()),
+                idle.isEmpty() ? List.of() : idle.get(idle.size() - 1).busiest(tools.threadNames(last)),
+                List.of());
+    }
+
+    private static @Nullable Summary summary(List<? extends Number> values) {
+        return values.isEmpty()
+                ? null
+                : Summary.of(values.stream().map(Number::doubleValue).toList()).rounded(DIGITS);
+    }
+
+    /** The commands that ask the last member how it stands, by name; none if no command can. */
+    Map<String, List<String>> questions() throws IOException {
+        Map<String, List<String>> questions = new LinkedHashMap<>();
+        if (members.get(members.size() - 1) instanceof CommandMember asked) {
+            progress.accept("measuring status requests");
+            questions.put("banyan status", asked.statusCommand(installation));
+            questions.put("curl", asked.curlCommand());
+        }
+        return questions;
+    }
+
+    @Override
+    public void close() {
+        members.forEach(MemberProcess::close);
+    }
+}

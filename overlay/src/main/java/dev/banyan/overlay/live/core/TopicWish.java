@@ -1,4 +1,0 @@
-package dev.banyan.overlay.live.core;
-
-/** Whether a topic is wanted through a link. */
-public record TopicWish(String topic, boolean wanted) {}

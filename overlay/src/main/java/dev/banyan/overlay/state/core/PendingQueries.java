@@ -1,0 +1,119 @@
+package dev.banyan.overlay.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The questions of this node. A member that moves to another place in the tree may miss a question, or lose its answer on the way. So those that are
+ * missing are asked again, in another wave: soon when all others have answered, else after half of the time that is left.
+ */
+final class PendingQueries {
+    /** Before the second wave, if nothing more is to come from the first. Doubles with each, since members that have died do not answer. */
+    private static final long PAUSE_NANOS = 50_000_000L;
+    /** With less time left nobody is asked again. */
+    private static final long LEAST_NANOS = 100_000_000L;
+    /** Of the names in a message. Where more are missing, all are asked, and say again what they have said. */
+    private static final int NAMES_CHARS_MAX = 10_000;
+
+    private static final class Inquiry {
+        final StateMessage.Asked question;
+        final long endNanos;
+        final TreeSet<String> missing;
+        final TreeSet<String> answered = new TreeSet<>();
+        int waves = 1;
+        long againNanos;
+        boolean waveOver;
+
+        Inquiry(StateMessage.Asked question, Collection<String> members, long nowNanos) {
+            this.question = question;
+            this.endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(question.atMostMillis());
+            this.missing = new TreeSet<>(members);
+            this.againNanos = halfTime(nowNanos);
+        }
+
+        long halfTime(long nowNanos) {
+            return nowNanos + (endNanos - nowNanos) / 2;
+        }
+
+        long nextWakeNanos() {
+            return missing.isEmpty() || endNanos - againNanos < LEAST_NANOS ? endNanos : againNanos;
+        }
+
+        boolean isOver(long nowNanos) {
+            return nowNanos >= endNanos || (waveOver && missing.isEmpty());
+        }
+    }
+
+    private final StateActions actions;
+    private final LinkedHashMap<Long, Inquiry> open = new LinkedHashMap<>();
+
+    PendingQueries(StateActions actions) {
+        this.actions = actions;
+    }
+
+    /** @param members who is expected to answer; others may */
+    void begin(long nowNanos, StateMessage.Asked question, Collection<String> members) {
+        open.put(question.id(), new Inquiry(question, members, nowNanos));
+    }
+
+    /** @param waveOver nothing more comes in answer to one of the waves */
+    void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        Inquiry inquiry = open.get(id);
+        if (inquiry == null) {
+            return;
+        }
+        List<StateMessage.Answer> news = new ArrayList<>();
+        for (StateMessage.Answer answer : answers) {
+            if (inquiry.answered.add(answer.member())) {
+                inquiry.missing.remove(answer.member());
+                news.add(answer);
+            }
+        }
+        if (waveOver) {
+            inquiry.waveOver = true;
+            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + (PAUSE_NANOS << (inquiry.waves - 1)));
+        }
+        tell(inquiry, news, nowNanos);
+    }
+
+    private void tell(Inquiry inquiry, List<StateMessage.Answer> news, long nowNanos) {
+        boolean over = inquiry.isOver(nowNanos);
+        if (over) {
+            open.remove(inquiry.question.id());
+        }
+        if (over || !news.isEmpty()) {
+            actions.questionAnswered(inquiry.question.id(), news, over);
+        }
+    }
+
+    /** Ends what is over, and returns what is to be asked once more. */
+    List<StateMessage.Asked> takeAgain(long nowNanos) {
+        List<StateMessage.Asked> again = new ArrayList<>();
+        for (Inquiry inquiry : List.copyOf(open.values())) {
+            tell(inquiry, List.of(), nowNanos);
+            if (!inquiry.isOver(nowNanos) && inquiry.nextWakeNanos() <= nowNanos) {
+                again.add(inquiry.question.again(inquiry.waves++, left(inquiry, nowNanos), names(inquiry)));
+                inquiry.againNanos = inquiry.halfTime(nowNanos);
+            }
+        }
+        return again;
+    }
+
+    private static long left(Inquiry inquiry, long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(inquiry.endNanos - nowNanos);
+    }
+
+    private static List<String> names(Inquiry inquiry) {
+        int chars = inquiry.missing.stream().mapToInt(String::length).sum();
+        return chars > NAMES_CHARS_MAX ? inquiry.question.to() : List.copyOf(inquiry.missing);
+    }
+
+    long nextWakeNanos() {
+        return open.values().stream().mapToLong(Inquiry::nextWakeNanos).min().orElse(TreeProtocol.NEVER);
+    }
+}

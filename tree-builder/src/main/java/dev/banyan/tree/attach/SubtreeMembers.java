@@ -1,0 +1,105 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.roster.SubtreeRoster;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Who is in the tree below this node; tells who comes and goes, and which of them is the best root. */
+final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
+    private final AttachContext context;
+    private final Place place;
+    /** The best of all; null: to be looked for when somebody asks. */
+    private @Nullable Member best;
+
+    private long refused;
+
+    SubtreeMembers(AttachContext context, Place place) {
+        super(context.id(), context.settings.rosterLimit(), context.settings.orphanGrace());
+        this.context = context;
+        this.place = place;
+    }
+
+    void apply(NodeId via, MembershipRecord memberRecord) {
+        apply(via, List.of(memberRecord));
+    }
+
+    /** At the root there is nobody to report to. */
+    void tick() {
+        strikeOverdue();
+        if (place.isRoot()) {
+            dropNews();
+        }
+    }
+
+    /** Membership records refused because the roster was at its bound. */
+    long refusedCount() {
+        return refused;
+    }
+
+    Optional<Member> best() {
+        if (best == null) {
+            memberRecords().forEach(memberRecord -> best = better(best, memberRecord.member()));
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private static Member better(@Nullable Member one, Member other) {
+        return one == null || other.rank().compareTo(one.rank()) < 0 ? other : one;
+    }
+
+    /** Visits every member of the subtree with its parent, in the order in which they came. */
+    void forEach(BiConsumer<Member, NodeId> visitor) {
+        memberRecords().forEach(c -> visitor.accept(c.member(), c.parent().orElseThrow()));
+    }
+
+    @Override
+    protected long nowNanos() {
+        return context.now();
+    }
+
+    @Override
+    protected boolean isRoot() {
+        return place.isRoot();
+    }
+
+    @Override
+    protected void attached(MembershipRecord now, @Nullable MembershipRecord before) {
+        if (now.equals(before)) {
+            return;
+        }
+        if (before != null && !before.member().equals(now.member())) {
+            best = null;
+        } else if (best != null || size() == 1) {
+            best = better(best, now.member());
+        }
+        context.tell(new TreeEvent.MemberAttached(now.member(), now.parent().orElseThrow()));
+    }
+
+    @Override
+    protected void forgotten(MembershipRecord last, Loss loss) {
+        if (last.member().equals(best)) {
+            best = null;
+        }
+        TreeEvent.Departure departure = switch (loss) {
+            case GONE -> last.left() ? TreeEvent.Departure.LEFT : TreeEvent.Departure.GONE;
+            case STRUCK, DETACHED -> TreeEvent.Departure.LOST;
+        };
+        String reason = switch (loss) {
+            case GONE -> last.left() ? "left the group" : "process exited";
+            case STRUCK -> "disconnected from the root for " + Durations.text(context.settings.orphanGrace());
+            case DETACHED -> "detached";
+        };
+        context.tell(new TreeEvent.MemberDetached(last.node(), departure, reason));
+    }
+
+    @Override
+    protected void refused(MembershipRecord memberRecord) {
+        refused++;
+    }
+}
