@@ -531,6 +531,8 @@
               <failOnWarning>true</failOnWarning>
               <compilerArgs>
                 <arg>${banyan.javac.concat}</arg>
+                <!-- Signals need sun.misc.Signal, and no annotation suppresses the warning about it. -->
+                <arg>-XDignore.symbol.file</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

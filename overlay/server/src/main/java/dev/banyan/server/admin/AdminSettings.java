@@ -37,7 +37,7 @@ public record AdminSettings(
         return new AdminSettings(
                 section.text("host"),
                 section.intBetween(0, 65_535, "port"),
-                (int) section.bytesBetween(KIB, 16 * MIB, "request-limit"),
+                (int) section.bytesBetween(KIB, 16 * MIB, "request-limit", 64 * KIB),
                 section.positiveDuration("request-timeout"),
                 section.intBetween(1, STREAM_LIMIT_MAX, "stream-limit"),
                 ReadTokenFile.read(section, "read-token-file"));

@@ -53,7 +53,7 @@ public record MirrorSettings(
         if (port > 0 && registries.isEmpty()) {
             throw section.bad("registries", "must list the registries to serve on port " + port + ", was empty");
         }
-        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin"));
+        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false));
     }
 
     private static Registry registry(Section section, String key, String text) {
