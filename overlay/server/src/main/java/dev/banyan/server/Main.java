@@ -113,7 +113,7 @@ public final class Main implements Runnable {
                         .with("console", ConsoleCommand.class));
     }
 
-    /** Runs the command and ends the JVM with its exit code. */
+    /** Runs the command and exits with its code. */
     public static void main(String[] args) {
         System.exit(run(Console.ofProcess(), args));
     }
@@ -133,7 +133,7 @@ public final class Main implements Runnable {
         try {
             code = commandLine.execute(args);
         } catch (Error e) {
-            // Picocli handles exceptions only. Whatever the command has started ends with the process.
+            // Picocli handles exceptions only. Threads that the command has started end with the process.
             code = Failures.show(console, e, showsStackTraces());
         }
         if (code == ExitCode.OK && console.outFailed() && !console.readerHasGone()) {

@@ -32,7 +32,7 @@ class CommandReferenceTest {
 
     /** Quoted commands and values, JSON, options, settings and dot files. */
     private static final Pattern CODE = Pattern.compile("(?<!\\w)'(?<quoted>[^']+)'(?!\\w)|\\{\\S+}|https?://\\S*"
-            + "|(?<![\\w-])--[a-z][\\w-]*|(?<!\\S)(~/)?\\.[a-z][\\w*-]*|\\bbanyan(\\.[a-z][\\w-]*)+");
+            + "|(?<![\\w-])--[a-z][\\w-]*|(?<!\\S)(~/)?\\.[a-z][\\w*-]*|\\bbanyan(\\.[a-z][\\w-]*)+(=\\w+| = \\w+)?");
 
     private final StringBuilder page = new StringBuilder(INTRODUCTION);
 

@@ -19,15 +19,15 @@ import java.util.function.LongFunction;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * The two streams of a command and what is known about who reads them. Results go to stdout, everything else to
- * stderr. Safe for use by several threads; a line is written whole.
+ * The stdout and stderr of a command, and the properties of their terminal. Results go to stdout, everything else to
+ * stderr. Thread-safe; lines are never interleaved.
  */
 public final class Console {
-    /** Columns assumed when nobody knows them. */
+    /** The width to assume if the terminal's is unknown. */
     public static final int DEFAULT_COLUMNS = 80;
 
     private static final int COLUMNS_MIN = 40;
-    /** Of the mode of a file, as stat(2) has it. */
+    /** Masks and values of the file type in the mode of stat(2). */
     private static final int FILE_TYPE = 0170000;
 
     private static final int PIPE = 0010000;
@@ -40,16 +40,16 @@ public final class Console {
     private volatile boolean progressShown;
 
     /**
-     * What is known about the reader.
+     * The properties of the terminal.
      *
-     * @param outTerminal whether somebody watches stdout
-     * @param errTerminal whether somebody watches stderr
-     * @param columns width of the terminal, at least 40
-     * @param colour whether colours are wanted where somebody watches
-     * @param charset what the reader understands
+     * @param outTerminal whether stdout is a terminal
+     * @param errTerminal whether stderr is a terminal
+     * @param columns the width of the terminal, at least 40
+     * @param colour whether colours are allowed on a terminal
+     * @param charset the encoding of both streams
      */
     public record Features(boolean outTerminal, boolean errTerminal, int columns, boolean colour, Charset charset) {
-        /** What the launcher and the environment say. Java itself cannot tell which stream is a terminal. */
+        /** Reads the properties that the launcher sets, because Java cannot detect which stream is a terminal. */
         public static Features of(Properties properties, Map<String, String> environment) {
             boolean colour = environment.getOrDefault("NO_COLOR", "").isEmpty()
                     && !"dumb".equals(environment.getOrDefault("TERM", ""));
@@ -99,40 +99,40 @@ public final class Console {
         }
     }
 
-    /** Whether somebody watches what is written by {@link #print}. */
+    /** Returns whether stdout is a terminal. */
     public boolean outIsTerminal() {
         return features.outTerminal();
     }
 
-    /** Whether somebody watches what is written by {@link #note} and shown by {@link #progress}. */
+    /** Returns whether stderr is a terminal. */
     public boolean errIsTerminal() {
         return features.errTerminal();
     }
 
-    /** Width of the terminal in characters as it was at the start; {@link #DEFAULT_COLUMNS} when unknown. */
+    /** Returns the width of the terminal at startup, or {@link #DEFAULT_COLUMNS} if it is unknown. */
     public int columns() {
         return features.columns();
     }
 
-    /** Characters that a line of the result may have: those of the terminal, or any number where nobody watches stdout. */
+    /** Returns the maximum length of a result line, which is unlimited unless stdout is a terminal. */
     public int resultColumns() {
         return features.outTerminal() ? features.columns() : Integer.MAX_VALUE;
     }
 
-    /** Whether results may be coloured: somebody watches stdout and NO_COLOR is not set. */
+    /** Returns whether results may be coloured: stdout is a terminal and NO_COLOR is not set. */
     public boolean colour() {
         return features.colour() && features.outTerminal();
     }
 
-    /** Whether the terminal can show characters beyond ASCII, such as lines of a tree. */
+    /** Returns whether the charset has box-drawing characters. */
     public boolean unicode() {
         return features.charset().newEncoder().canEncode('└');
     }
 
     /**
-     * A text in colour if {@link #colour} allows it, else as it is.
+     * Applies a style if {@link #colour} allows it.
      *
-     * @param style as picocli names it: {@code fg(red)}, {@code bold}, {@code faint}
+     * @param style a picocli style, such as {@code fg(red)}, {@code bold} or {@code faint}
      */
     public String styled(String style, String text) {
         if (!colour()) {
@@ -147,14 +147,14 @@ public final class Console {
         line(out, line, features.outTerminal());
     }
 
-    /** Whether a part of the result could not be written: the disk is full, or whoever reads it has gone. */
+    /** Returns whether writing to stdout has failed, for example because the disk is full or the pipe is closed. */
     public boolean outFailed() {
         return out.checkError();
     }
 
     /**
-     * Whether the result could not be written because its reader has enough, as {@code head} has after some lines. There is no other reason
-     * for a pipe to fail; what the system says of it may be in any language.
+     * Returns whether the reader has closed the pipe, as {@code head} does. A pipe fails for no other reason, and the
+     * text of the error depends on the locale.
      */
     public boolean readerHasGone() {
         return outFailed() && outIsPipe.getAsBoolean();
@@ -165,42 +165,40 @@ public final class Console {
         print(Json.line(result));
     }
 
-    /** Writes one line for whoever watches to stderr; it is not part of the result. */
+    /** Writes one line that is not part of the result to stderr. */
     public void note(String line) {
         line(err, line, features.errTerminal());
     }
 
-    /** Writes one line that says what went wrong to stderr. */
+    /** Writes an error message to stderr. */
     public void error(String message) {
         note("banyan: " + message);
     }
 
     /**
-     * Starts to show how far something is, on stderr, if somebody watches there. Lines written meanwhile appear above
-     * it. One at a time.
+     * Shows a progress bar if stderr is a terminal. Other output appears above it. Only one bar may be open at a time.
      *
-     * @param task what is going on, a few words
-     * @param totalBytes what makes it complete
+     * @param task a short label
      */
     public Progress progress(String task, long totalBytes) {
         return progress(task, totalBytes, Format::bytes);
     }
 
-    /** Like {@link #progress(String, long)} for what takes virtual time, in seconds. */
+    /** Like {@link #progress(String, long)}, for seconds of virtual time. */
     public Progress virtualProgress(String task, long totalSeconds) {
         return progress(task, totalSeconds, seconds -> seconds + " virtual s");
     }
 
-    /** Like {@link #progress(String, long)} for what is done by runs. */
+    /** Like {@link #progress(String, long)}, for a number of runs. */
     public Progress runProgress(String task, long totalRuns) {
         return progress(task, totalRuns, runs -> Format.count(runs, "run", "runs"));
     }
 
     /**
-     * Like {@link #progress(String, long)}, but where nobody watches it writes a line per tenth of the way. Say the {@linkplain
-     * Progress#remark remark} before the bytes it belongs to.
+     * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
+     * {@linkplain Progress#remark remark} before reporting the bytes that it belongs to.
      *
-     * @param rateOf what the rate in those lines is of, a few words behind it; may be empty
+     * @param rateOf a suffix for the rate in those lines; may be empty
      */
     public Progress steadyProgress(String task, long totalBytes, String rateOf) {
         return features.errTerminal() ? progress(task, totalBytes) : new ProgressLog(this, task, totalBytes, rateOf);
@@ -215,7 +213,7 @@ public final class Console {
                 err, features.columns(), task, total, new ProgressText(amount), () -> progressShown = false);
     }
 
-    /** Takes the progress line away first; it comes back below with its next update. One write, so lines stay whole. */
+    /** Erases the progress bar, which reappears with its next update. A single write prevents interleaving. */
     private void line(PrintStream stream, String line, boolean watched) {
         String prefix = watched && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
         stream.print(prefix + line + System.lineSeparator());

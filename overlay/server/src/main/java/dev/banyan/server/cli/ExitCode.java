@@ -2,15 +2,15 @@ package dev.banyan.server.cli;
 
 import java.util.Map;
 
-/** How a command ends, as the shell sees it. */
+/** The exit codes of commands. */
 public final class ExitCode {
-    /** The command did what it was asked. */
+    /** The command succeeded. */
     public static final int OK = 0;
 
-    /** The command could not do what it was asked. */
+    /** The command failed. */
     public static final int FAILED = 1;
 
-    /** The arguments, or the configuration they name, make no sense. */
+    /** The arguments or the configuration are invalid. */
     public static final int USAGE = 2;
 
     private static final int SIGNAL = 128;
@@ -18,16 +18,12 @@ public final class ExitCode {
 
     private ExitCode() {}
 
-    /**
-     * The command was ended by a signal before it was done.
-     *
-     * @param number of the signal, as in 15
-     */
+    /** Returns the exit code of a command that was interrupted by the signal with this number. */
     public static int ofSignal(int number) {
         return SIGNAL + number;
     }
 
-    /** The same for its name, as in {@code SIGTERM}; one of {@link Signals#redirect}. */
+    /** Like {@link #ofSignal(int)}, for a name such as {@code SIGTERM}. */
     public static int ofSignal(String name) {
         return ofSignal(SIGNALS.getOrDefault(name, 0));
     }

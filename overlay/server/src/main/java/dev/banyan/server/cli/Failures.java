@@ -11,14 +11,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says on stderr, in one line, why a command failed, and which exit code that is. */
+/** Reports a failure in one line on stderr, and returns its exit code. */
 public final class Failures {
     private Failures() {}
 
     /**
-     * The arguments were wrong: says which, what may have been meant, and where help is.
+     * Reports invalid arguments, with a suggestion if there is one and a pointer to the help.
      *
-     * @param arguments all of them
+     * @param arguments the whole command line
      */
     public static int showUsageError(Console console, ParameterException error, String... arguments) {
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
@@ -36,12 +36,12 @@ public final class Failures {
     }
 
     /**
-     * The command failed: faults of users, files and peers with their message alone, all else by type as well. A wrong
-     * setting counts as wrong usage.
+     * Reports a failed command. Expected failures show only their message; bugs also show their type. An invalid
+     * setting is a usage error.
      */
     public static int show(Console console, Throwable error, boolean withStackTrace) {
         int exitCode = ExitCode.FAILED;
-        // First: the classes that are named below may be missing as well.
+        // Checked first, because the classes named below may be missing as well.
         if (error instanceof LinkageError) {
             console.error("a part of Banyan cannot be loaded (" + withCause(error)
                     + "): a jar is missing or corrupt, or the limit on open files is too low (ulimit -n)");
@@ -60,7 +60,7 @@ public final class Failures {
         return exitCode;
     }
 
-    /** What is on top often only says that something failed, and what is at the bottom why. */
+    /** Appends the root cause, because the outer exception often lacks the reason. */
     private static String withCause(Throwable error) {
         Throwable root = error;
         while (root.getCause() != null) {
@@ -86,7 +86,7 @@ public final class Failures {
         return suggestions.isEmpty() ? similarOption(unmatched) : Optional.of("'" + suggestions.get(0) + "'");
     }
 
-    /** Picocli compares a mistyped option only with words; the nearest name that shares its beginning helps more. */
+    /** Suggests an option with the same prefix if picocli has no suggestion. */
     private static Optional<String> similarOption(UnmatchedArgumentException unmatched) {
         String typed = unmatched.getUnmatched().get(0);
         CommandLine command = unmatched.getCommandLine();

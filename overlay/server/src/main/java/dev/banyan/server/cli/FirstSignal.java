@@ -3,9 +3,11 @@ package dev.banyan.server.cli;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Hands on the first signal that a command gets; a second one stops the process at once. */
+/** Forwards the first signal. A second one stops the process immediately. */
 public class FirstSignal implements Signals.Receiver {
-    /** timeout(1), for one, sends a signal to the process and then to its group, so that it comes twice. */
+    /**
+     * The same signal within this time is a duplicate: timeout(1), for example, signals the process and then its group.
+     */
     private static final Duration ECHO = Duration.ofMillis(500);
 
     private final Signals signals;
@@ -14,7 +16,7 @@ public class FirstSignal implements Signals.Receiver {
     private String first = "";
     private long firstNanos;
 
-    /** @param receiver gets the first signal, on a thread of its own */
+    /** Creates a receiver that forwards the first signal to {@code receiver}, on the signal's thread. */
     public FirstSignal(Signals signals, LongSupplier nanoClock, Signals.Receiver receiver) {
         this.signals = signals;
         this.nanoClock = nanoClock;

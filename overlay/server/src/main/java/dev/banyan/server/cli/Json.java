@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
-/** How results look as JSON: one line, the fields of a record in their order. */
+/** Reads and writes JSON. Output is one line, with the components of a record in declaration order. */
 public final class Json {
-    /** Nodes of a later version may tell more. */
+    /** Newer nodes may send additional fields. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
@@ -25,9 +25,9 @@ public final class Json {
     }
 
     /**
-     * Reads a record.
+     * Parses a record.
      *
-     * @throws JsonProcessingException if this is not the JSON of one
+     * @throws JsonProcessingException if the JSON is malformed or does not match the type
      */
     public static <T> T read(String json, Class<T> type) throws JsonProcessingException {
         T read = MAPPER.readValue(json, type);

@@ -7,55 +7,55 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** How much is logged to stderr; the names are those of {@code --log-level}. */
+/** The values of {@code --log-level}. Logs go to stderr. */
 public enum LogLevel {
     /** Nothing at all. */
     off(Level.OFF),
-    /** What fails. */
+    /** Failures. */
     error(Level.ERROR),
-    /** What may need somebody's attention. */
+    /** Conditions that may need attention. */
     warn(Level.WARN),
-    /** What happens, by the event. */
+    /** Significant events. */
     info(Level.INFO),
-    /** Why it happens; commands that fail show their stack trace. */
+    /** Details and causes. Commands that fail show their stack trace. */
     debug(Level.DEBUG),
     /** Everything. */
     trace(Level.TRACE);
 
-    /** Whether a command of this process has set a level. Until then it is warn, by logback.xml. */
+    /** Whether a level has been set in this process. Until then, logback.xml sets warn. */
     private static volatile boolean set;
 
-    @SuppressWarnings("ImmutableEnumChecker") // it is immutable, only not marked as such
+    @SuppressWarnings("ImmutableEnumChecker") // Level is immutable, but not annotated
     private final Level level;
 
     LogLevel(Level level) {
         this.level = level;
     }
 
-    /** Makes this the level of all loggers of the process that have none of their own. */
+    /** Sets the level of the root logger. */
     public void apply() {
         if (this == warn && !set) {
-            return; // a short command has nothing to log, and the library takes longer to load than it runs
+            return; // initialising Logback takes longer than a short command runs
         }
         set = true;
         ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(level);
     }
 
-    /** The level of that name; empty if there is none. */
+    /** Returns the level with this name, if there is one. */
     public static Optional<LogLevel> named(String name) {
         return Arrays.stream(values())
                 .filter(level -> level.name().equals(name))
                 .findFirst();
     }
 
-    /** For the life of a node: what happens at it is told, and of Pekko only what needs attention, unless somebody looks for causes. */
+    /** Applies this level to a node. Pekko logs only warnings and errors unless the level is debug or trace. */
     public void applyToNode() {
         set = true;
         apply();
         applyAtMost("org.apache.pekko", warn);
-        // Each connection that a node elsewhere does not take; whom it concerns is told by membership and journal.
+        // Artery warns of every refused connection. The membership log and the event log already name the peer.
         applyAtMost("org.apache.pekko.remote.artery", error);
-        // A port in use is told in one line by whoever wanted it.
+        // The caller that binds a port reports a conflict itself.
         applyAtMost("org.apache.pekko.io.TcpListener", off);
     }
 
@@ -65,8 +65,8 @@ public enum LogLevel {
     }
 
     /**
-     * Of loggers below this name only errors are shown where warnings are shown by now: for commands that provoke what a library
-     * warns about. Whoever asks for more than warnings sees all.
+     * Suppresses the warnings of a logger and its descendants, for commands that provoke them. Has no effect unless the
+     * level is warn.
      */
     public static void expectWarningsOf(String logger) {
         Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

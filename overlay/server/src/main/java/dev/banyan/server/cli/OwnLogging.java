@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-/** A command that logs otherwise than the others unless the user says how. */
+/** A command whose default log level differs from the others'. */
 public interface OwnLogging {
-    /** Sets the levels; called before the command runs, and only if no level was asked for. */
+    /** Sets the log levels. Called before the command runs, unless {@code --log-level} was given. */
     void applyLogging();
 }

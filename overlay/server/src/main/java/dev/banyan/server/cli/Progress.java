@@ -1,22 +1,18 @@
 package dev.banyan.server.cli;
 
-/** Shows how far something is. One thread at a time. */
+/** Displays the progress of a task. Not thread-safe. */
 @FunctionalInterface
 public interface Progress extends AutoCloseable {
-    /**
-     * Shows that so much is done.
-     *
-     * @param bytes how many of the total are done; not less than before
-     */
+    /** Reports the completed amount, which must not decrease. */
     void reached(long bytes);
 
-    /** The total is another one than it seemed. */
+    /** Corrects the total. */
     default void total(long bytes) {}
 
-    /** Shows a few words beside it, in place of those before. */
+    /** Replaces the short text next to the progress. */
     default void remark(String words) {}
 
-    /** Ends the line; nothing is shown afterwards. */
+    /** Ends the display. */
     @Override
     default void close() {}
 }

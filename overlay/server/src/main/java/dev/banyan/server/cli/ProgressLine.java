@@ -13,7 +13,7 @@ final class ProgressLine implements Progress {
     private final Line line;
     private final Runnable closed;
 
-    /** The library ends its line only if the bar was drawn before it is closed; then somebody else has to. */
+    /** Makes close() idempotent. The library calls it only if the bar has been drawn, so this class calls it too. */
     private static final class Line extends ConsoleProgressBarConsumer {
         private volatile boolean ended;
 
@@ -38,7 +38,7 @@ final class ProgressLine implements Progress {
                 .setInitialMax(total)
                 .setRenderer(text)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
-                // Else what is reached while the line is being drawn would not be seen before the next step.
+                // Otherwise an update during a redraw would not appear until the next one.
                 .continuousUpdate()
                 .setConsumer(line)
                 .build();

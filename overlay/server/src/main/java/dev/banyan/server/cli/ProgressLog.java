@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import dev.banyan.server.cli.text.Format;
 
-/** Shows progress where nobody watches: a line per tenth of the way. */
+/** Displays progress without a terminal, as one line every 10 %. */
 final class ProgressLog implements Progress {
     private static final int STEPS = 10;
 
@@ -14,7 +14,7 @@ final class ProgressLog implements Progress {
     private String words = "";
     private int shown;
 
-    /** @param rateOf what the rate is of, a few words behind it; may be empty */
+    /** @param rateOf a suffix for the rate; may be empty */
     ProgressLog(Console console, String task, long totalBytes, String rateOf) {
         this.console = console;
         this.task = task;

@@ -13,8 +13,8 @@ import me.tongfei.progressbar.ProgressBarRenderer;
 import me.tongfei.progressbar.ProgressState;
 
 /**
- * One line that tells how far something is. Where the terminal is narrow, whole parts are left out, the least important first; the bar takes what
- * is left.
+ * Renders a progress line. A narrow terminal omits whole parts, least important first, and the bar gets the remaining
+ * width.
  */
 final class ProgressText implements ProgressBarRenderer {
     private static final int BAR_MIN = 12;
@@ -25,11 +25,11 @@ final class ProgressText implements ProgressBarRenderer {
     /**
      * A part of the line.
      *
-     * @param rank the lowest are there first
+     * @param rank parts with a lower rank are omitted last
      */
     private record Part(String text, int rank) {}
 
-    /** @param amount writes an amount with its unit */
+    /** @param amount formats an amount with its unit */
     ProgressText(LongFunction<String> amount) {
         this.amount = amount;
     }
@@ -43,11 +43,11 @@ final class ProgressText implements ProgressBarRenderer {
                 state.getElapsedAfterStart(),
                 state.getExtraMessage().strip(),
                 width);
-        // What the line before left behind it.
+        // Overwrite the rest of the previous line.
         return line + " ".repeat(Math.max(0, width - line.length()));
     }
 
-    /** @param remark a few words, such as how many are through; may be empty */
+    /** @param remark a short text, such as the number of verified recipients; may be empty */
     String line(String task, long done, long total, Duration elapsed, String remark, int width) {
         String share = Format.share(done, total);
         double seconds = elapsed.toMillis() / 1e3;
@@ -77,7 +77,7 @@ final class ProgressText implements ProgressBarRenderer {
                         .collect(Collectors.joining());
     }
 
-    /** With the gap before it. */
+    /** Includes the gap before the text. */
     private static int length(String text) {
         return text.isEmpty() ? 0 : text.length() + 2;
     }

@@ -1,21 +1,16 @@
 package dev.banyan.server.cli;
 
-/** What the operating system tells a process that is to end. */
+/** The termination signals of a process. */
 public interface Signals {
-    /** Takes signals, each on a thread of its own. */
+    /** Handles signals. Each is delivered on its own thread. */
     interface Receiver {
-        /**
-         * Takes one.
-         *
-         * @param name as in {@code SIGTERM}
-         * @param number as in 15
-         */
+        /** Handles a signal, such as {@code SIGTERM} with the number 15. */
         void received(String name, int number);
     }
 
-    /** From now on SIGINT, SIGTERM and SIGHUP go to the receiver instead of ending the process. */
+    /** Sends SIGINT, SIGTERM and SIGHUP to the receiver from now on, instead of terminating the process. */
     void redirect(Receiver receiver);
 
-    /** Ends the process at once, without any farewell. */
+    /** Terminates the process immediately, without running shutdown hooks. */
     void halt(int exitCode);
 }

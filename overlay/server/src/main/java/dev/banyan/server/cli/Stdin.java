@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The stdin of a command, which says in its failures what to do about them. */
+/** Wraps stdin so that read errors include advice for the user. */
 public final class Stdin extends FilterInputStream {
     public Stdin(InputStream in) {
         super(in);

@@ -3,7 +3,7 @@ package dev.banyan.server.cli;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Rests of a command that waits for something. */
+/** The delay between the attempts of a polling command. */
 public final class Waiting {
     private Waiting() {}
 

@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands binary messages to a node over a WebSocket of its admin interface, on a thread of their own, while the node tells what becomes of
- * them.
+ * Uploads binary messages over a WebSocket of the admin API, on a separate thread, while it receives the node's
+ * reports.
  *
- * @param <R> what the node says at the end
+ * @param <R> the final result
  */
 public final class MessageSocket<R> implements WebSocket.Listener {
-    /** More than the longest message of any node. */
+    /** An upper bound on the message size of any node. */
     public static final int MESSAGE_BYTES_MAX = 1 << 28;
 
     private static final long FINAL_REPORT_MILLIS = 2000;
@@ -29,25 +29,25 @@ public final class MessageSocket<R> implements WebSocket.Listener {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final StringBuilder report = new StringBuilder();
 
-    /** Where messages come from. */
+    /** A source of messages. */
     public interface Messages {
-        /** Hands over one after the other; blocks. */
+        /** Passes every message to the sink, blocking as necessary. */
         void sendTo(Sink sink) throws IOException;
     }
 
-    /** Where messages go to. */
+    /** The destination of messages. */
     public interface Sink {
-        /** Returns when it has been awaitSent. */
+        /** Blocks until the message is sent. */
         void accept(byte[] message) throws IOException;
     }
 
-    /** Understands the node. */
+    /** Interprets the node's reports. */
     interface ReportParser<R> {
         /**
-         * Takes what the node says.
+         * Parses one report.
          *
-         * @return the result; null as long as there is none
-         * @throws IOException if the node says that it goes no further, and why
+         * @return the final result, or null if more reports follow
+         * @throws IOException if the node reports an error
          */
         @Nullable
         R parse(String json) throws IOException;
@@ -58,17 +58,17 @@ public final class MessageSocket<R> implements WebSocket.Listener {
     }
 
     /**
-     * Sends all messages and waits for what the node says at the end.
+     * Sends all messages and waits for the final result.
      *
-     * @param errorPrefix begins the message for the user if something fails
-     * @throws CommandFailedException if the node does not answer, refuses, or breaks off
+     * @param errorPrefix the start of the error message
+     * @throws CommandFailedException if the node is unreachable, rejects the upload or disconnects
      */
     static <R> R send(
             AdminConnection connection, String target, Messages messages, ReportParser<R> parser, String errorPrefix) {
         MessageSocket<R> socket = new MessageSocket<>(parser);
         WebSocket open = connection.webSocket(target, socket);
-        // Whoever reads a terminal cannot be stopped, and must not keep this process when the node has said why nothing
-        // more goes.
+        // A read from a terminal cannot be interrupted, and must not keep the process alive after the node reports an
+        // error.
         Thread sender = new Thread(() -> socket.send(open, messages), "banyan-sender");
         sender.setDaemon(true);
         sender.start();
@@ -92,7 +92,7 @@ public final class MessageSocket<R> implements WebSocket.Listener {
             messages.sendTo(message -> awaitSent(open.sendBinary(ByteBuffer.wrap(message), true)));
             awaitSent(open.sendText(END, true));
         } catch (ConnectionLostException e) {
-            // What the node said before says more, and may still be on its way here.
+            // The node's own error report is more informative, and may still be in transit.
             CompletableFuture.delayedExecutor(FINAL_REPORT_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> result.completeExceptionally(e));
         } catch (IOException | RuntimeException e) {

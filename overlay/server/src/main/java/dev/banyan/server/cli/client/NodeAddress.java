@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Where the admin interface of a node is, as its configuration says.
+ * The location of a node's admin API.
  *
  * @param config the node's configuration file
  * @param hostAndPort {@code host:port}
- * @param tokenFile where the node writes what opens the interface
+ * @param tokenFile the file to which the node writes its admin token
  */
 public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     private static final String HOST = "banyan.admin.host";
@@ -30,11 +30,11 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
     /**
-     * Reads the configuration, and what the running node wrote to its state directory if no port is configured.
+     * Reads the address from the configuration or, if no port is configured, from the node's state directory.
      *
-     * @param overrides {@code KEY=VALUE} each
+     * @param overrides settings in the form {@code KEY=VALUE}
      * @throws ConfigException if the configuration cannot be read
-     * @throws CommandFailedException if the node has not recordedAddress its port
+     * @throws CommandFailedException if the node has not written its address
      */
     public static NodeAddress find(Path config, List<String> overrides) {
         Config settings = overrides.isEmpty()
@@ -52,7 +52,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         return new NodeAddress(config, address, Path.of(state, "admin.token"));
     }
 
-    /** Whoever listens everywhere is reached at home. */
+    /** Replaces a wildcard address with loopback. */
     private static String reachable(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
@@ -87,7 +87,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     }
 
     /**
-     * What opens the admin interface; a secret.
+     * Reads the admin token, which is a secret.
      *
      * @throws CommandFailedException if it cannot be read
      */
@@ -115,7 +115,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         return new CommandFailedException("cannot read " + file + ": " + why, e);
     }
 
-    /** What to do when nothing answers, half a sentence. */
+    /** Returns advice to append to an error message. */
     String howToStart() {
         return howToStart(config);
     }

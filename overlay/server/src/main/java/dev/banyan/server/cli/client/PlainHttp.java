@@ -76,7 +76,7 @@ final class PlainHttp {
         connection.setRequestMethod("POST");
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setDoOutput(true);
-        // Also keeps the JDK from sending it a second time when the first has no answer.
+        // This also stops the JDK from silently repeating a POST that got no response.
         connection.setFixedLengthStreamingMode(body.length);
         try (OutputStream out = connection.getOutputStream()) {
             out.write(body);

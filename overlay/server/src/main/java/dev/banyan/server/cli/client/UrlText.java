@@ -22,7 +22,7 @@ final class UrlText {
         return encoded(name);
     }
 
-    /** A text as it stands in any part of an address. */
+    /** Percent-encodes text for any part of a URL. */
     static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

@@ -5,12 +5,12 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Where {@code get} reads content: from a running node or from the origin. One thread. */
+/** The source from which {@code get} reads: a running node or the origin. Not thread-safe. */
 interface ContentSource {
     /**
-     * The content from a position on.
+     * The content from an offset to its end.
      *
-     * @param bytes of the whole content; {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN} if only its end tells
+     * @param bytes the size of the whole content, or {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN}
      * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version equal only for parts of the same content
      */
@@ -40,7 +40,7 @@ interface ContentSource {
      * Opens the content.
      *
      * @throws IOException if another attempt, another source or a restart may succeed
-     * @throws dev.banyan.server.cli.CommandFailedException if it cannot be had
+     * @throws dev.banyan.server.cli.CommandFailedException if the failure is permanent
      */
     Opened open(long position) throws IOException;
 }

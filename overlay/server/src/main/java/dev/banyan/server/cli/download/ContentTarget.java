@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Where fetched content goes: stdout, or a file that appears whole or not at all. One thread writes; any thread may close it. */
+/**
+ * The destination of a download: stdout, or a file that appears atomically. One thread writes; any thread may close it.
+ */
 final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
     private final @Nullable Path part;
@@ -37,7 +39,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** @param digest that the content must have, {@code sha256:} and hexadecimal digits */
+    /** @param digest the expected digest, as {@code sha256:HEX} */
     static ContentTarget stdout(OutputStream stdout, Optional<String> digest) {
         return new ContentTarget(null, null, stdout, digest);
     }
@@ -51,7 +53,8 @@ final class ContentTarget implements AutoCloseable {
         if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
             return device(absolute, digest);
         }
-        // Not after the file, whose name may be as long as a name can be. Containers share volumes and process IDs.
+        // The name is random, because the target's may have the maximum length, and containers share volumes and
+        // process IDs.
         Path part = absolute.resolveSibling(
                 ".banyan-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".part");
         try {
@@ -65,7 +68,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Where a link leads, so that it stays one. */
+    /** Resolves a symbolic link, so that its target is replaced instead of the link. */
     private static Path followed(Path file) {
         try {
             return Files.exists(file) ? file.toRealPath() : file;
@@ -74,7 +77,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** A device or a pipe is written to; nothing can take its place. */
+    /** Writes to a device or a pipe directly, since it cannot be replaced. */
     private static ContentTarget device(Path device, Optional<String> digest) {
         try {
             return new ContentTarget(device, null, new FileOutputStream(device.toFile()), digest);
@@ -83,7 +86,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** How much has been written. */
+    /** Returns the number of bytes written. */
     long bytes() {
         return bytes;
     }
@@ -108,7 +111,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Whether {@link #restart} is possible: what went to a pipe cannot be taken back. */
+    /** Returns whether {@link #restart} is possible, which it is not after writing to a pipe. */
     boolean canRestart() {
         return part != null || bytes == 0;
     }
@@ -139,7 +142,7 @@ final class ContentTarget implements AutoCloseable {
         return foundDigest;
     }
 
-    /** All of it is written: the file gets its name, if the digest is right. */
+    /** Verifies the digest and commits the file. */
     void finish() {
         requireOpen();
         if (digest.isPresent() && !hasDigest()) {
@@ -157,7 +160,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Removes what is not finished. */
+    /** Deletes the temporary file unless it was committed. */
     @Override
     public void close() {
         closed = true;

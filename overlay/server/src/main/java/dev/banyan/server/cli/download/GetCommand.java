@@ -42,7 +42,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan get}: a running node brings what a server has, once for its whole group. */
+/** {@code banyan get}: downloads a URL through the group's shared cache. */
 @Command(
         name = "get",
         description = {
@@ -62,7 +62,7 @@ public final class GetCommand implements Runnable {
 
     private final Console console;
     private final OutputStream stdout;
-    /** Runs where a signal ends this process while a node fetches. */
+    /** A shutdown hook that tells the user that the node continues the download. */
     private final Thread exitNotice;
 
     private final Map<String, String> environment;
@@ -129,19 +129,19 @@ public final class GetCommand implements Runnable {
     private final NodeOptions node = new NodeOptions();
 
     /**
-     * What came.
+     * The JSON result.
      *
-     * @param file where it is; null for stdout
-     * @param from STORE, GROUP or ORIGIN; UNDECIDED where the node did not know yet when it began
+     * @param file the absolute path; null for stdout
+     * @param from STORE, GROUP or ORIGIN; UNDECIDED if the node did not know when the response began
      */
     record Result(@Nullable String file, long bytes, double seconds, String from) {}
 
     public GetCommand(Console console) {
-        // Not System.out, which keeps to itself what cannot be written.
+        // Not System.out, which swallows write errors.
         this(console, new FileOutputStream(FileDescriptor.out), System.getenv());
     }
 
-    /** With another stdout and environment than those of this process. */
+    /** Uses the given stdout and environment instead of those of this process. */
     GetCommand(Console console, OutputStream stdout, Map<String, String> environment) {
         this.environment = environment;
         this.console = console;
@@ -177,7 +177,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    /** Reads from sockets cannot be interrupted, so the work runs on a thread that can be left behind. */
+    /** Socket reads cannot be interrupted, so the work runs on a thread that can be abandoned. */
     private void withinTimeout(Runnable work) {
         FutureTask<Boolean> task = new FutureTask<>(work, true);
         Thread thread = new Thread(task, "banyan-get");
@@ -234,12 +234,12 @@ public final class GetCommand implements Runnable {
                 .follow(node.client(), begun));
     }
 
-    /** It came, or cannot be had: there is nothing to say when the process ends. */
+    /** Called once the node is no longer downloading for this command. */
     private void removeExitNotice() {
         try {
             Runtime.getRuntime().removeShutdownHook(exitNotice);
         } catch (IllegalStateException e) {
-            // The process ends already, and says it.
+            // The process is already shutting down.
         }
     }
 

@@ -31,7 +31,6 @@ public final class MirrorCommand {
         this.console = console;
     }
 
-    /** Prints the files that a client reads. */
     @Command(
             name = "setup",
             description = {

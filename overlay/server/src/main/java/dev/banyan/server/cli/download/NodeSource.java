@@ -35,7 +35,6 @@ final class NodeSource implements ContentSource {
         this.netrc = netrc;
     }
 
-    /** Whether the node still runs. */
     boolean isReachable() {
         return client.isReachable();
     }

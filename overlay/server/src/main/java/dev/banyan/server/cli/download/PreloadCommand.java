@@ -103,9 +103,9 @@ public final class PreloadCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    /** How many get it, whichever; 0 for those that are named. */
+    /** The number of arbitrary recipients, or 0 if they are named. */
     private int members;
-    /** Empty for all. */
+    /** The named recipients; empty for all. */
     private List<String> names = List.of();
 
     public PreloadCommand(Console console) {
@@ -153,10 +153,10 @@ public final class PreloadCommand implements Runnable {
     }
 
     /**
-     * Has the node begin to bring a file to others.
+     * Starts a preload on the node.
      *
      * @param names names and labels; empty for all
-     * @param members how many get it, whichever; 0 for those that are named
+     * @param members the number of arbitrary recipients, or 0 if they are named
      */
     static SendReport begin(
             Console console, AdminClient client, URI uri, FetchOptions options, List<String> names, int members) {
@@ -193,7 +193,7 @@ public final class PreloadCommand implements Runnable {
                     if (e.exitCode() != ExitCode.FAILED) {
                         throw e;
                     }
-                    // Those that can have it are to get all of the image.
+                    // Continue, so that the healthy members receive the whole image.
                     failure = e;
                 }
             }

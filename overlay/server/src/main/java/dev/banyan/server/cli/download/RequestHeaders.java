@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Headers as people type them for a web server. */
+/** Parses the {@code -H} options. */
 final class RequestHeaders {
     private RequestHeaders() {}
 
     /**
-     * Reads {@code NAME: VALUE}.
+     * Parses headers of the form {@code NAME: VALUE}.
      *
-     * @throws IllegalArgumentException if one has another form; the message does not tell what it says, which may be secret
+     * @throws IllegalArgumentException if one is malformed; the message omits it, because it may contain a secret
      */
     static Map<String, String> parse(List<String> headers) {
         Map<String, String> byName = new LinkedHashMap<>();

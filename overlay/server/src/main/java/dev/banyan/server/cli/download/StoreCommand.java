@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan store}: entries a node keeps of web servers and registries. The node need not run. */
+/** {@code banyan store}: inspects the download cache on disk, without calling the node. */
 @Command(
         name = "store",
         description = {
@@ -37,10 +37,10 @@ public final class StoreCommand {
     private final NodeOptions node = new NodeOptions();
 
     /**
-     * What the store has, for programs.
+     * A cache entry in the JSON result.
      *
-     * @param content its digest, or its address with its length and version
-     * @param usedSecondsAgo since somebody last used it
+     * @param content the cache key: a digest, or a URL with its length and version
+     * @param usedSecondsAgo the time since the last use
      */
     record Entry(String name, String content, long bytes, boolean whole, long usedSecondsAgo) {}
 
@@ -54,7 +54,6 @@ public final class StoreCommand {
                         "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
     }
 
-    /** Prints entries is there. */
     @Command(
             name = "list",
             description = {"List the cache entries.", "The most recently used entry is listed last."},
@@ -91,7 +90,6 @@ public final class StoreCommand {
         return Math.max(0, Duration.between(item.used(), now).toSeconds());
     }
 
-    /** Reads all content with a digest, and removes entries has another one. */
     @Command(
             name = "verify",
             description = {
@@ -135,7 +133,6 @@ public final class StoreCommand {
         }
     }
 
-    /** Removes some content. */
     @Command(
             name = "remove",
             description = {"Remove entries from the cache.", "This is safe while the node is running."},

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The browser of whoever sits at this machine. */
+/** Opens the user's web browser. */
 final class Browser {
     private Browser() {}
 
     /**
-     * What opens a file there; empty without a desktop, or over SSH, where the desktop is another machine's.
+     * Returns the command that opens a file, or an empty list without a desktop or over SSH.
      *
-     * @param system as {@code os.name} has it
+     * @param system the value of {@code os.name}
      */
     static List<String> opener(String system, Map<String, String> environment) {
         if (environment.containsKey("SSH_CONNECTION")) {
@@ -32,12 +32,12 @@ final class Browser {
     }
 
     /**
-     * Opens an address that is a secret: other users of the machine see with what arguments programs run, so the browser gets a file that leads
-     * there, which only this user can read.
+     * Opens a secret URL. Other users can see the arguments of a process, so the browser gets a private file that
+     * redirects to the URL.
      *
-     * @param opener of {@link #opener}
-     * @param page is written anew
-     * @return whether a program has taken it
+     * @param opener the result of {@link #opener}
+     * @param page the file to create or replace
+     * @return whether the opener was started
      */
     static boolean open(List<String> opener, Path page, String address) {
         try {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan console}: opens the page on which a running node shows its group. */
+/** {@code banyan console}: opens the node's web console. */
 @Command(
         name = "console",
         description = {

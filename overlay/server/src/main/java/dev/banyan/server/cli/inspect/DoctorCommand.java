@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan doctor}: what keeps a node from its work. */
+/** {@code banyan doctor}: diagnoses problems with a node. */
 @Command(
         name = "doctor",
         description = {
@@ -39,9 +39,9 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
     private final NodeOptions node = new NodeOptions();
 
     /**
-     * The result for programs.
+     * The JSON result.
      *
-     * @param running whether the node answered
+     * @param running whether the node responded
      */
     record Report(boolean running, List<Finding> findings) {}
 
@@ -49,7 +49,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         this.console = console;
     }
 
-    /** What libraries complain about is what this command says in plain words. */
+    /** Disables logging, since the findings already explain the libraries' warnings. */
     @Override
     public void applyLogging() {
         LogLevel.off.apply();
@@ -82,13 +82,13 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         try {
             running = client().filter(AdminClient::isReachable).map(AdminClient::status);
         } catch (CommandFailedException e) {
-            // Whatever else would be found is because of what answers there.
+            // Any other finding would be a consequence of the process at that address.
             return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
         }
         return new Report(running.isPresent(), Doctor.examine(settings, running));
     }
 
-    /** Empty if the node has never said where it answers. */
+    /** Returns empty if the node has never written its admin address. */
     private Optional<AdminClient> client() {
         try {
             return Optional.of(node.client());

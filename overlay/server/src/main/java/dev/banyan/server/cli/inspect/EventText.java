@@ -14,19 +14,21 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Lines of a node's journal, for people. */
+/** Formats the entries of a node's event log. */
 final class EventText {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
     private static final DateTimeFormatter DATE_AND_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
-    /** As in {@code node-4#1700000000000 closed the link: CLOSED_HERE: the dial took too long}. */
+    /**
+     * Matches incarnations and reason codes, as in {@code node-4#1700000000000 closed the link: CLOSED_HERE: timeout}.
+     */
     private static final Pattern CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
 
     private final ZoneId zone;
     private final LocalDate today;
 
-    /** @param today entries of other days have their date */
+    /** @param today entries of other days include their date */
     EventText(ZoneId zone, LocalDate today) {
         this.zone = zone;
         this.today = today;
@@ -40,7 +42,7 @@ final class EventText {
         return time(entry.at()) + " " + summary(entry) + why(entry) + measurements(entry);
     }
 
-    /** By the clock on the wall, with the date unless it is today. */
+    /** Formats an instant as local time, with the date unless it is today. */
     String time(String at) {
         try {
             ZonedDateTime time = Instant.parse(at).atZone(zone);
@@ -50,7 +52,7 @@ final class EventText {
         }
     }
 
-    /** A kind of a later version is shown as it is called. */
+    /** An unknown kind, from a newer node, is shown by its name. */
     private static String summary(JournalEntry entry) {
         return switch (entry.kind()) {
             case "PARENT_CHANGED" -> parent(entry.from(), entry.to());
@@ -96,7 +98,7 @@ final class EventText {
         return reason.isEmpty() ? "" : " (" + reason + ")";
     }
 
-    /** Cause and details, as in {@code node-2 was lost: the rescue plan of node-2 named node-4}; may be empty. */
+    /** Returns the cause and the details, as in {@code node-2 was lost: link reset}; may be empty. */
     static String reason(JournalEntry entry) {
         String cause = cause(entry);
         String detail = plain(entry.detail());
@@ -104,12 +106,11 @@ final class EventText {
         return cause + between + detail;
     }
 
-    /** Without the codes and numbers of processes that are there for programs. */
     private static String plain(String detail) {
         return CODES.matcher(detail).replaceAll("");
     }
 
-    /** A cause of a later version is shown as it is called. */
+    /** An unknown cause, from a newer node, is shown by its name. */
     private static String cause(JournalEntry entry) {
         String cause = entry.cause() == null ? "" : entry.cause();
         String old = nameOf(entry.from());
@@ -127,7 +128,7 @@ final class EventText {
         };
     }
 
-    /** A root has neither a round trip to its parent nor a way from the root. */
+    /** A root has neither a round trip to a parent nor a delay from the root. */
     private static String measurements(JournalEntry entry) {
         boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
         String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";

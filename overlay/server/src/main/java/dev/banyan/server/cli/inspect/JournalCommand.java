@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan journal}: what happened to a running node's place in the tree. */
+/** {@code banyan journal}: shows the node's event log. */
 @Command(
         name = "journal",
         description = {
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         footer = {"banyan journal", "banyan journal --limit 200 --json"})
 public final class JournalCommand implements Runnable {
     private static final int LIMIT_MAX = 1_000;
-    /** What follows the time. */
+    /** Continuation lines are aligned after the time. */
     private static final int INDENT = "12:00:01.123 ".length();
 
     private final Console console;

@@ -5,7 +5,7 @@ import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The limits of a node in words. */
+/** Formats a node's bandwidth limits. */
 public final class LimitsText {
     private LimitsText() {}
 

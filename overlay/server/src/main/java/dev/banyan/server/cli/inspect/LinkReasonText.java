@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** Why links ended or were refused, in words. JSON has the names of {@link dev.banyan.overlay.link.LinkReason}. */
+/**
+ * Describes why links ended or were rejected. JSON output has the names of {@link dev.banyan.overlay.link.LinkReason}
+ * instead.
+ */
 final class LinkReasonText {
     private LinkReasonText() {}
 
@@ -20,7 +23,7 @@ final class LinkReasonText {
                 .collect(Collectors.joining(", "));
     }
 
-    /** A reason of a later version is shown as it is called. */
+    /** An unknown reason, from a newer node, is shown by its name. */
     static String describe(String reason) {
         return switch (reason) {
             case "CLOSED_HERE" -> "closed by this node";

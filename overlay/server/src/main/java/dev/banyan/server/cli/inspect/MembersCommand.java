@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan members}: who is in a running node's group. */
+/** {@code banyan members}: lists the members of the group. */
 @Command(
         name = "members",
         description = {

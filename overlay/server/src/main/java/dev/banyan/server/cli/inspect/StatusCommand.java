@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan status}: how a running node stands. */
+/** {@code banyan status}: shows the status of a running node. */
 @Command(
         name = "status",
         description = {

@@ -15,11 +15,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a node stands, for people: a line per thing. */
+/** Formats a node's status as labelled lines. */
 public final class StatusText {
     private static final String MEMBER = "MEMBER";
     private static final int SLOW_SHOWN = 5;
-    /** Of the day in a time such as 2027-01-01T12:00:00Z. */
+    /** The length of the date in an instant such as 2027-01-01T12:00:00Z. */
     private static final int DAY_LENGTH = 10;
 
     private static final int NAME_WIDTH = "links ended".length() + 2;
@@ -31,7 +31,7 @@ public final class StatusText {
         this.width = width;
     }
 
-    /** @param width most characters of a line */
+    /** @param width the maximum line length */
     static List<String> of(NodeStatus status, int width) {
         StatusText text = new StatusText(width - NAME_WIDTH);
         text.line(
@@ -92,7 +92,7 @@ public final class StatusText {
         }
     }
 
-    /** How long it lasts, and whether somebody should do something about it. */
+    /** Describes when a certificate expires, and whether it needs renewal. */
     public static String validity(NodeStatus.Certificate certificate) {
         long days = certificate.daysLeft();
         String day = certificate.validUntil().substring(0, DAY_LENGTH);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A group's tree, for people: drawn, and below it those that have no place in it. */
+/** Draws a group's tree, followed by the members that are not part of it. */
 final class TreeText {
     private static final String CHILD = "CHILD";
 
@@ -21,7 +21,7 @@ final class TreeText {
         report.nodes().forEach(node -> nodes.put(node.name(), node));
     }
 
-    /** @param width most characters of a line */
+    /** @param width the maximum line length */
     static List<String> of(TreeReport report, boolean unicode, int width) {
         TreeText text = new TreeText(report);
         TreeDrawing drawing = new TreeDrawing(unicode, text::childrenOf, text::row);
@@ -43,7 +43,7 @@ final class TreeText {
         return lines;
     }
 
-    /** Those that name it as their parent: what a child says holds where a parent says otherwise. */
+    /** If a parent and a child disagree, the child's report wins. */
     private List<String> childrenOf(String parent) {
         return nodes.values().stream()
                 .filter(node -> parent.equals(node.parent()))

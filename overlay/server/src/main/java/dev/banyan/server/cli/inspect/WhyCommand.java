@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan why}: the reason for a member's place in the tree. */
+/** {@code banyan why}: explains how a member chose its parent. */
 @Command(
         name = "why",
         description = {

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Why a member has its place in the tree, for people. */
+/** Formats a member's last change of parent and the candidates that it considered. */
 final class WhyText {
     private WhyText() {}
 
-    /** @param width most characters of a line */
+    /** @param width the maximum line length */
     static List<String> of(WhyReport report, EventText journal, int width) {
         JournalEntry change = report.change();
         if (change == null) {
@@ -61,7 +61,7 @@ final class WhyText {
         return table;
     }
 
-    /** A round trip of 0 is not known. */
+    /** Zero means unknown. */
     private static String millis(@Nullable Double millis) {
         return millis == null || millis == 0 ? "-" : Format.millis(millis);
     }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan answer}: a program answers questions that a running node is asked. */
+/** {@code banyan answer}: responds to queries by running a program. */
 @Command(
         name = "answer",
         description = {
@@ -107,7 +107,7 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    /** @throws CommandFailedException if the program gives no usable answer */
+    /** @throws CommandFailedException if the program produces no usable response */
     private String output(String question) {
         long endNanos = System.nanoTime() + within.toNanos();
         String name = command.get(0);
@@ -145,7 +145,7 @@ public final class AnswerCommand implements Runnable {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("the responder was interrupted", e);
         } finally {
-            // What it has started may keep its output open.
+            // Its child processes may hold its stdout open.
             program.descendants().forEach(ProcessHandle::destroyForcibly);
             program.destroyForcibly();
         }
@@ -165,12 +165,12 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    /** A program need not read the question. */
+    /** The program is not required to read the query. */
     private static void write(Process program, String question) {
         try (OutputStream stdin = program.getOutputStream()) {
             stdin.write(question.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            // It has ended, or has closed its stdin.
+            // The program has exited or closed its stdin.
         }
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan ask}: a question to all members of a running node's group. */
+/** {@code banyan ask}: sends a query to members and prints their responses. */
 @Command(
         name = "ask",
         description = {

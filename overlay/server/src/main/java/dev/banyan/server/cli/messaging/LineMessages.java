@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** The lines of a stream as bytes, without their ends; lines end with LF or CR LF. */
+/** Splits a stream into one message per line, without the LF or CR LF. */
 final class LineMessages {
     private LineMessages() {}
 

@@ -39,11 +39,11 @@ public final class PublishCommand implements Runnable {
     private final Console console;
     private final InputStream stdin;
 
-    /** When a message counts as done. */
+    /** The values of {@code --ack}. */
     enum Acknowledgement {
-        /** When it is on its way. */
+        /** Acknowledged once it is sent. */
         sent,
-        /** When every subscribed member has it. */
+        /** Acknowledged once every subscribed member has received it. */
         all
     }
 
@@ -82,7 +82,7 @@ public final class PublishCommand implements Runnable {
         this(console, System.in);
     }
 
-    /** @param stdin in place of that of this process */
+    /** Reads from the given stream instead of the stdin of this process. */
     public PublishCommand(Console console, InputStream stdin) {
         this.console = console;
         this.stdin = new Stdin(stdin);
@@ -98,7 +98,7 @@ public final class PublishCommand implements Runnable {
             throw new CommandFailedException("cannot read " + path + " (--file): not found or not readable");
         }
         AdminClient client = node.client();
-        // Prints the current matches. The node gets the options as argumentOrStdin, so that it follows later changes.
+        // Prints the current matches. The node gets the selector itself, so that it follows later label changes.
         targets.members(console, client);
         long published = client.topics()
                 .publish(

@@ -49,7 +49,6 @@ public final class StateCommand {
         this.console = console;
     }
 
-    /** Prints the tables. */
     @Command(
             name = "list",
             description = {"List the tables.", "Prints the name of each table in which a member has a value."},
@@ -65,7 +64,6 @@ public final class StateCommand {
         }
     }
 
-    /** Prints the values in a table. */
     @Command(
             name = "get",
             description = {
@@ -116,7 +114,6 @@ public final class StateCommand {
         return Format.duration(age);
     }
 
-    /** Writes the node's value. */
     @Command(
             name = "put",
             description = {
@@ -165,7 +162,6 @@ public final class StateCommand {
         }
     }
 
-    /** Removes the node's value. */
     @Command(
             name = "remove",
             description = {"Remove this node's value from a table.", "The values of other members are not affected."},
@@ -174,7 +170,6 @@ public final class StateCommand {
         node.client().state().remove(table);
     }
 
-    /** Prints each change. */
     @Command(
             name = "watch",
             description = {

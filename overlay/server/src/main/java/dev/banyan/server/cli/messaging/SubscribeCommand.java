@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan subscribe}: prints what is published on a topic of a running node's group. */
+/** {@code banyan subscribe}: prints the messages of a topic. */
 @Command(
         name = "subscribe",
         description = {
@@ -38,13 +38,13 @@ public final class SubscribeCommand implements Runnable {
 
     private final Console console;
 
-    /** What becomes of a reader that is too slow. */
+    /** The policies for a slow subscriber. */
     enum Slow {
-        /** It loses messages. */
+        /** The subscriber may miss messages. */
         demote,
-        /** All wait for it. */
+        /** Publishers wait for the subscriber. */
         block,
-        /** It is ended. */
+        /** The subscription ends. */
         disconnect
     }
 
@@ -77,7 +77,7 @@ public final class SubscribeCommand implements Runnable {
     @Option(names = "--json", description = "Print one JSON object per line, including gaps and ended publishers.")
     private boolean json;
 
-    /** Messages that are still to come. */
+    /** The number of messages still to print. */
     private long left;
 
     @Mixin
@@ -120,7 +120,7 @@ public final class SubscribeCommand implements Runnable {
         console.note("banyan: " + why);
     }
 
-    /** @return the messages in it */
+    /** Prints one event, and returns the number of messages in it. */
     private int show(String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         if (TopicLine.ERROR.equals(event.type())) {

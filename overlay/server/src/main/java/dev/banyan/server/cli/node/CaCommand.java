@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan ca}: the certificates of a cluster. */
+/** {@code banyan ca}: creates a CA and issues node certificates. */
 @Command(
         name = "ca",
         description = {
@@ -39,7 +39,6 @@ public final class CaCommand {
         this.console = console;
     }
 
-    /** Makes the authority. */
     @Command(
             name = "init",
             description = {
@@ -79,7 +78,6 @@ public final class CaCommand {
                 + (directory.equals(Path.of(DIRECTORY)) ? "" : " --directory " + ShellWord.of(directory)));
     }
 
-    /** Makes a key and a certificate for a node. */
     @Command(
             name = "issue",
             description = {

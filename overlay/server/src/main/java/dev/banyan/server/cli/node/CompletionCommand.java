@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan completion}: what makes a shell complete commands and options. */
+/** {@code banyan completion}: prints a shell completion script. */
 @Command(
         name = "completion",
         description = {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan leave}: a running node leaves and ends. */
+/** {@code banyan leave}: shuts down a node gracefully. */
 @Command(
         name = "leave",
         description = {

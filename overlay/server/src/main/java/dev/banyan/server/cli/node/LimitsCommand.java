@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan limits}: what a running node may send and take of files. */
+/** {@code banyan limits}: shows or sets a node's bandwidth limits. */
 @Command(
         name = "limits",
         description = {

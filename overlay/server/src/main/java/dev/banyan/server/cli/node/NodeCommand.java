@@ -24,7 +24,7 @@ import org.apache.pekko.Done;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code banyan node}: runs a node until it is told to end. */
+/** {@code banyan node}: runs a node in the foreground. */
 @Command(
         name = "node",
         description = {
@@ -40,7 +40,9 @@ import picocli.CommandLine.Option;
             "banyan node --config /etc/banyan/node.conf --check"
         })
 public final class NodeCommand implements Runnable, OwnLogging {
-    /** How long a node that is told to end while it starts may take to start, so that it can leave in good order. */
+    /**
+     * After a signal during startup, how long the node may take to finish starting, so that it can leave gracefully.
+     */
     private static final Duration START_TIME = Duration.ofSeconds(10);
 
     private final Console console;
@@ -76,7 +78,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
                 CompletableFuture.delayedExecutor(START_TIME.toSeconds(), TimeUnit.SECONDS));
     }
 
-    /** @param late runs what it gets when a node that was about to start has had the time for it */
+    /** @param late runs a task after {@link #START_TIME} */
     NodeCommand(Console console, NodeRunner runner, Signals signals, Executor late) {
         this.console = console;
         this.runner = runner;
@@ -84,7 +86,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
         this.late = late;
     }
 
-    /** What happens at the node is told, until its configuration has been read. */
+    /** Logs at info until the configuration has been read. */
     @Override
     public void applyLogging() {
         levelIsConfigured = true;
@@ -115,7 +117,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
         if (levelIsConfigured) {
             process.logLevel(settings.config().getString("banyan.log-level"));
         }
-        // Before the start: while it lasts, others may already count on this node.
+        // Handle signals before starting, because other nodes may depend on this one before startup completes.
         starting = true;
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::leave));
         NodeRunner.Running node = started(settings, process);
@@ -158,7 +160,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
         }
     }
 
-    /** Because of a signal, where nobody else would hear of a fault. */
+    /** Runs on the signal's thread, so a failure must be passed to the main thread. */
     private static void close(NodeRunner.Running node, CompletableFuture<Done> ended) {
         try {
             node.close();

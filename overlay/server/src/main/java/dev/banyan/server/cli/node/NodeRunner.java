@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** How {@link NodeCommand} comes to a node. */
+/** Loads the settings of a node and starts it, for {@link NodeCommand}. */
 interface NodeRunner {
     /**
      * Reads a configuration.
@@ -18,27 +18,27 @@ interface NodeRunner {
     OverlaySettings load(Path config, List<String> overrides);
 
     /**
-     * Reads all settings as a start would, without starting anything.
+     * Validates all settings without starting anything.
      *
-     * @throws com.typesafe.config.ConfigException if a setting is missing or wrong
+     * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
      */
     void check(OverlaySettings settings);
 
     /**
      * Starts a node.
      *
-     * @param process what the node asks of this process while it runs
-     * @throws com.typesafe.config.ConfigException if a setting is missing or wrong
+     * @param process the callbacks that the node uses to reload its settings
+     * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
      * @throws dev.banyan.overlay.OverlayException if it cannot start
      */
     Running start(OverlaySettings settings, NodeProcess process);
 
-    /** A node that runs. Called from any thread. */
+    /** A running node. Thread-safe. */
     interface Running {
-        /** Who it is and where it is reached; one line. */
+        /** Returns the node's name and addresses, in one line. */
         String summary();
 
-        /** Completes when it has stopped, whoever asked it to. */
+        /** Completes when the node has stopped, for any reason. */
         CompletionStage<Done> ended();
 
         /** Leaves gracefully and stops. Blocks; a second call does nothing. */

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan reload}: a running node reads its configuration again. */
+/** {@code banyan reload}: reloads a node's configuration and certificates. */
 @Command(
         name = "reload",
         description = {

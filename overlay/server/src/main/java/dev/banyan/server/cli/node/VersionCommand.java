@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
-/** {@code banyan version}: what runs here, for reports of faults. */
+/** {@code banyan version}: prints the versions of Banyan and its platform. */
 @Command(
         name = "version",
         description = {"Print the Banyan, Java and operating system versions.", "Include this output in bug reports."},

@@ -5,7 +5,7 @@ import dev.banyan.tree.config.BitRate;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a limit of a node or a transfer: a rate up to the highest, or {@code none}. */
+/** Parses a bandwidth limit: a rate within the supported range, or {@code none}. */
 public final class LimitConverter implements ITypeConverter<BitRate> {
     @Override
     public BitRate convert(String text) {

@@ -17,9 +17,9 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options of a command that asks a running node; they hold as well before and after the name of a command below it. */
+/** The options that select a node. They are accepted both before and after the name of a subcommand. */
 public final class NodeOptions {
-    /** For picocli: what the launcher of a package says, or else the first node of those to try Banyan with. */
+    /** The configuration that the launcher of a package names, or else the first example node of a checkout. */
     public static final String DEFAULT = "${sys:banyan.node:-conf/node-1.conf}";
 
     @Option(
@@ -39,7 +39,7 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    /** These options as another command for the same node needs them, with a space before each. */
+    /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String typed() {
         StringBuilder typed = new StringBuilder();
         if (!config.equals(Path.of(System.getProperty("banyan.node", "conf/node-1.conf")))) {
@@ -50,7 +50,7 @@ public final class NodeOptions {
     }
 
     /**
-     * The node's settings as at its start.
+     * Loads the node's settings.
      *
      * @throws com.typesafe.config.ConfigException if the configuration cannot be read
      */
@@ -58,12 +58,12 @@ public final class NodeOptions {
         return NodeConfig.load(config, overrides);
     }
 
-    /** How this machine pulls images, as the node's settings say. */
+    /** Returns the settings of the node's registry mirror. */
     public MirrorSettings mirror() {
         return MirrorSettings.from(Section.at(settings().config(), "banyan").section("mirror"));
     }
 
-    /** What the node keeps of what it fetched; empty if nothing. */
+    /** Returns the node's download cache, if it has one. */
     public Optional<ContentCache> store() {
         OriginSettings settings = originSettings();
         return settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));

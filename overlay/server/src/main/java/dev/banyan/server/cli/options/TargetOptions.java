@@ -50,7 +50,7 @@ public final class TargetOptions {
     public List<String> to() {
         List<String> entries = new ArrayList<>();
         for (String value : to) {
-            // An unset shell variable, as in --to "$A,$B", must not come to mean all members.
+            // An unset shell variable, as in --to "$A,$B", must not select all members.
             if (value.replace(',', ' ').isBlank()) {
                 throw new ParameterException(
                         spec.commandLine(), "--to '" + value + "' names no member; omit it to address all members");

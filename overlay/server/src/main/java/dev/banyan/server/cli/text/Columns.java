@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Sets texts below each other in columns, two spaces apart. */
+/** Aligns text in columns, two spaces apart. */
 public final class Columns {
-    /** Where a text stands in a column that is wider. */
+    /** The alignment of a column. */
     public enum Align {
         LEFT,
         RIGHT
@@ -16,12 +16,12 @@ public final class Columns {
 
     private Columns() {}
 
-    /** So many columns, all of them left-aligned. */
+    /** Returns the alignments of left-aligned columns. */
     public static List<Align> left(int columns) {
         return Collections.nCopies(columns, Align.LEFT);
     }
 
-    /** So many columns: a name on the left, figures on the right. */
+    /** Returns the alignments of a left-aligned name followed by right-aligned numbers. */
     public static List<Align> figures(int columns) {
         List<Align> aligns = new ArrayList<>(Collections.nCopies(columns, Align.RIGHT));
         aligns.set(0, Align.LEFT);
@@ -29,10 +29,10 @@ public final class Columns {
     }
 
     /**
-     * A line per row, without spaces at its end.
+     * Returns one line per row, without trailing spaces.
      *
      * @param aligns one per column
-     * @param rows one text per column each
+     * @param rows one cell per column in each row
      */
     public static List<String> lines(List<Align> aligns, List<List<String>> rows) {
         int[] widths = new int[aligns.size()];

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** How figures look to people; decimal units and points in every country. */
+/** Formats numbers with decimal units, independently of the locale. */
 public final class Format {
-    /** Most names that one note lists. */
+    /** The maximum number of names in one message. */
     public static final int NAMES_MAX = 50;
 
     private Format() {}
@@ -66,12 +66,12 @@ public final class Format {
         return duration(Duration.ofSeconds((long) Math.ceil(seconds)));
     }
 
-    /** As in {@code 35 %}; {@code 1} is all. */
+    /** Formats a fraction, as in {@code 35 %} for 0.35. */
     public static String percent(double fraction) {
         return decimal(fraction * 100, 0) + " %";
     }
 
-    /** How much of a whole is there, as in {@code 35 %}: only the whole is {@code 100 %}, and so is all of nothing. */
+    /** Formats progress, rounded down so that only completion shows as {@code 100 %}. An empty total is complete. */
     public static String share(long part, long whole) {
         return (part >= whole ? 100 : part * 100 / whole) + " %";
     }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A table that fits a terminal: where it is narrow, the least important columns go first, then names are shortened in their middle. Figures
- * stand whole or not at all.
+ * A table that fits a terminal. If it is too wide, the least important columns are omitted, and then names are
+ * shortened in the middle. Numbers are never truncated.
  */
 public final class Table {
     private static final int GAP = 2;
@@ -19,12 +19,12 @@ public final class Table {
      * A column.
      *
      * @param heading empty for none
-     * @param rank 0: always there; of the others the highest go first
-     * @param name whether its texts are names, which may be shortened
+     * @param rank 0 if the column is required; otherwise, higher ranks are omitted first
+     * @param name whether its cells may be shortened
      */
     private record Column(String heading, Align align, int rank, boolean name) {}
 
-    /** Adds a column of texts that always stand whole. */
+    /** Adds a column of text that is never shortened. */
     public Table text(String heading, int rank) {
         columns.add(new Column(heading, Align.LEFT, rank, false));
         return this;
@@ -36,7 +36,7 @@ public final class Table {
         return this;
     }
 
-    /** Adds a column of figures. */
+    /** Adds a right-aligned column of numbers. */
     public Table figure(String heading, int rank) {
         columns.add(new Column(heading, Align.RIGHT, rank, false));
         return this;
@@ -48,9 +48,9 @@ public final class Table {
     }
 
     /**
-     * The headings, if there are any, and a line per row. Columns without any text in their rows are left out.
+     * Returns the headings, if any, and one line per row. Empty columns are omitted.
      *
-     * @param width most characters of a line; it is kept unless what must stand whole is longer
+     * @param width the maximum line length, exceeded only if the required columns do not fit
      */
     public List<String> lines(int width) {
         List<Integer> shown = new ArrayList<>();

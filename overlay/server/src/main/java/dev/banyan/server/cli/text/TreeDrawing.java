@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Draws trees with characters: a line per node with its label and what is told of it. Used by one thread. */
+/** Draws trees as text, with one line per node. Not thread-safe. */
 public final class TreeDrawing {
     private final Lines lines;
     private final Function<String, List<String>> children;
@@ -16,7 +16,7 @@ public final class TreeDrawing {
     private final List<Line> rows = new ArrayList<>();
     private final TreeSet<String> drawn = new TreeSet<>();
 
-    /** @param branches what stands before the label */
+    /** @param branches the prefix of the label */
     private record Line(String branches, Row row) {}
 
     /** The pieces a tree is drawn with. */
@@ -36,11 +36,11 @@ public final class TreeDrawing {
     }
 
     /**
-     * What is told of a node.
+     * The content of a node's line.
      *
-     * @param label stands in the tree
-     * @param figures in columns of their own, right-aligned; as many at each node
-     * @param remark at the end of the line
+     * @param label the text in the tree
+     * @param figures right-aligned columns; the same number for every node
+     * @param remark the text at the end of the line
      */
     public record Row(String label, List<String> figures, String remark) {
         public Row {
@@ -49,11 +49,11 @@ public final class TreeDrawing {
     }
 
     /**
-     * A drawing without nodes.
+     * Creates an empty drawing.
      *
-     * @param unicode whether characters beyond ASCII can be shown
-     * @param children the children of a node, in the order in which they are drawn
-     * @param rowOf what is told of a node
+     * @param unicode whether box-drawing characters may be used
+     * @param children returns the children of a node, in drawing order
+     * @param rowOf returns the content of a node's line
      */
     public TreeDrawing(boolean unicode, Function<String, List<String>> children, Function<String, Row> rowOf) {
         this.lines = unicode ? Lines.UNICODE : Lines.ASCII;
@@ -61,7 +61,7 @@ public final class TreeDrawing {
         this.rowOf = rowOf;
     }
 
-    /** Draws a node and all below it. No node is drawn twice, not even if its children lead back to it. */
+    /** Draws a node and its descendants. No node is drawn twice, even in a cycle. */
     public void add(String root) {
         add(root, "", "", "");
     }
@@ -94,9 +94,8 @@ public final class TreeDrawing {
     }
 
     /**
-     * The lines of the drawing where there is little room: the last figures are left out, then labels are shortened in their middle.
-     *
-     * @param width most characters of a line
+     * Returns the lines of the drawing. To fit the width, it omits the last columns and then shortens labels in the
+     * middle.
      */
     public List<String> text(int width) {
         if (rows.isEmpty()) {

@@ -3,19 +3,20 @@ package dev.banyan.server.cli.text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes texts fit into a width without losing a figure. */
+/** Fits text into a width without truncating numbers. */
 public final class Wrapping {
     private static final String GAP = "~";
-    /** Fewer characters of a name tell nobody which one it is. */
+    /** A shorter abbreviation would not identify a name. */
     static final int NAME_MIN = 8;
 
     private Wrapping() {}
 
     /**
-     * Breaks a text between words, behind a comma or semicolon if there is one far enough on. A word that is longer than a line has one of its own.
+     * Wraps text at spaces, preferably after a comma or semicolon in the second half of a line. A longer word gets its
+     * own line.
      *
-     * @param width most characters of a line
-     * @param indent spaces in front of all lines but the first
+     * @param width the maximum line length
+     * @param indent the indentation of all lines but the first
      */
     public static List<String> lines(String text, int width, int indent) {
         List<String> lines = new ArrayList<>();
@@ -57,7 +58,7 @@ public final class Wrapping {
         return lines;
     }
 
-    /** A name with a gap in its middle if it is longer than that; its end, which often has a date or a number, keeps more. */
+    /** Shortens a name in the middle. More of its end is kept, since that often has a date or a number. */
     public static String name(String name, int length) {
         int most = Math.max(length, NAME_MIN);
         if (name.length() <= most) {

@@ -11,20 +11,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Waits until members have said what they lack of something that is not sent, and prints it. Used by one thread. */
+/**
+ * Waits until the recipients of a dry run have reported how much data they need, and prints the result. Not
+ * thread-safe.
+ */
 final class DryRunMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Console console;
     private final boolean json;
 
-    /** @param json whether the result is printed as an object */
+    /** @param json whether to print the result as JSON */
     DryRunMonitor(Console console, boolean json) {
         this.console = console;
         this.json = json;
     }
 
-    /** @throws CommandFailedException if a member would not get it */
+    /** @throws CommandFailedException if a recipient would not receive the file */
     void follow(AdminClient client, SendReport begun) {
         begun.notes().forEach(note -> console.note("banyan: " + note));
         StallDetector stall = new StallDetector();

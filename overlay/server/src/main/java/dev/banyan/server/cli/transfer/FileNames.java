@@ -3,12 +3,12 @@ package dev.banyan.server.cli.transfer;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/** What is piped into a command and sent as a file. The node gets the bytes themselves: it may run as another user, with other directories. */
+/** Validates the file names that users give. */
 public final class FileNames {
 
     private FileNames() {}
 
-    /** Whether a file can have that name. */
+    /** Returns whether the text is a file name without a path. */
     public static boolean isValid(String text) {
         try {
             Path path = Path.of(text).normalize();

@@ -26,14 +26,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Takes one file with a node that has just started: the newest that is on offer when it comes, or else the first that is sent; only
- * files of one name count, if that is request. What else arrives meanwhile stays in the node's own directory. Used once, by one thread.
+ * Receives one file with a node that has just started: the newest available one, or else the next that is sent,
+ * optionally restricted to one name. Other files remain in the staging directory. Used once, by one thread.
  */
 final class FileReception {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    /** Longer than the cluster takes to let a node in. */
+    /** Longer than a cluster needs to admit a node. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
-    /** What is on offer is warned at once by the parent. */
+    /** The parent announces the available transfers right after this node attaches. */
     private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
 
     private final Console console;
@@ -44,28 +44,28 @@ final class FileReception {
     private final long startNanos = System.nanoTime();
 
     /**
-     * What is waited for.
+     * The file to wait for.
      *
-     * @param group in which it is sent
-     * @param fileName under which it is sent; empty for any
-     * @param directory where it shall be
-     * @param timeout from the start of the node until it is there
+     * @param group the group in which it is sent
+     * @param fileName its name; empty for any
+     * @param directory the target directory
+     * @param timeout the limit from the start of the node until the file is complete
      */
     record Request(String group, Optional<String> fileName, Path directory, Duration timeout) {}
 
     /**
-     * A file that arrived.
+     * The JSON result.
      *
-     * @param transfer names the transfer
-     * @param source the node that sent it
-     * @param path where it is
+     * @param transfer the transfer ID
+     * @param source the node that sent the file
+     * @param path the file's absolute path
      * @param bytes its size
-     * @param seconds from the start of the node until it was there
+     * @param seconds the time from the start of the node until the file was complete
      */
     record Result(String transfer, String source, String path, long bytes, double seconds) {}
 
     /**
-     * @param staging where the node stores what it receives; on the file system of the request directory
+     * @param staging the node's receive directory, on the same file system as the target
      * @param signal completes with the name of a signal that ends the wait
      */
     FileReception(Console console, Overlay node, Request request, Path staging, CompletableFuture<String> signal) {
@@ -79,7 +79,7 @@ final class FileReception {
     /**
      * Joins the group and waits for the file.
      *
-     * @throws CommandFailedException if the time is over, a signal came, or the file cannot be had
+     * @throws CommandFailedException on a timeout, a signal or a failed transfer
      */
     Result receive() {
         Group group = join(request.group());
@@ -105,7 +105,7 @@ final class FileReception {
         }
     }
 
-    /** How far a stream is nobody knows before its end. */
+    /** The size of a stream is unknown until it ends. */
     private static void show(TransferStatus status, Progress progress) {
         if (status.growing()) {
             progress.remark(Format.bytes(status.verifiedBytes()) + " so far");
@@ -123,14 +123,14 @@ final class FileReception {
                     + " already exists (--into); move it away and repeat the command");
         }
         try {
-            // A directory is there as a link to its version.
+            // A received directory is a symbolic link to its current version.
             return Files.move(staging.resolve(fileName).toRealPath(), target, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new CommandFailedException("cannot move " + fileName + " to " + target + " (--into): " + e, e);
         }
     }
 
-    /** A node that nobody takes in is the root of a tree of its own, where nobody will ever send anything. */
+    /** A node that no cluster admits becomes the root of its own tree, where it would wait in vain. */
     private void requireAdmission() {
         long deadline = System.nanoTime() + Math.min(remainingNanos(), JOIN_TIMEOUT.toNanos());
         while (true) {
@@ -193,7 +193,7 @@ final class FileReception {
         }
     }
 
-    /** That the name of the group may be wrong: the members that this node has asked are all in other ones. */
+    /** Returns a warning if all known nodes are in other groups, which suggests a misspelled group name. */
     private Optional<String> groupMismatch() {
         List<String> groups = node.cluster().toCompletableFuture().join().otherGroups();
         return groups.isEmpty() || groups.contains(request.group())
@@ -202,7 +202,7 @@ final class FileReception {
                         + String.join(", ", groups) + "; check the group name");
     }
 
-    /** What was over before this node came is none of its business. */
+    /** Ignores transfers that ended before this node joined. */
     private static boolean isRelevant(TransferStatus status) {
         return status.state() != TransferStatus.State.ENDED || status.verifiedBytes() > 0;
     }

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.transfer;
 import dev.banyan.server.admin.json.HookLine;
 import java.util.List;
 
-/** How the hook of a member stands, for people. */
+/** Formats the state of a member's hook. */
 final class HookText {
     private HookText() {}
 

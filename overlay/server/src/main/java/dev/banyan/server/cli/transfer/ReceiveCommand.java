@@ -31,7 +31,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan receive}: a node of its own that takes one file and leaves. */
+/** {@code banyan receive}: receives one file with a temporary node. */
 @Command(
         name = "receive",
         description = {
@@ -131,7 +131,7 @@ public final class ReceiveCommand implements Runnable {
                     spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
         }
         Path directory = directory();
-        // Others come and go while it waits, and Pekko warns of each that it cannot reach.
+        // Nodes may leave during the wait, and Pekko warns of each one that it cannot reach.
         LogLevel.expectWarningsOf("org.apache.pekko");
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, signal::complete));
         Path staging = staging(directory);
@@ -172,7 +172,7 @@ public final class ReceiveCommand implements Runnable {
         return directory;
     }
 
-    /** Beside the file, so that it appears there in one step; whatever else is on offer stays in it and goes with it. */
+    /** It is inside the target directory, so that the file can be moved atomically. Other files are deleted with it. */
     private static Path staging(Path directory) {
         try {
             return Files.createTempDirectory(directory, ".banyan-receive-");

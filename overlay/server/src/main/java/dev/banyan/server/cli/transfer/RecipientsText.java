@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What each member makes of a transfer, for people: those that have the file first, so that the others stand at the end. */
+/** Formats each recipient's progress in a transfer. Verified recipients come first, so that problems are at the end. */
 final class RecipientsText {
     private static final String VERIFIED = "VERIFIED";
 
     private RecipientsText() {}
 
-    /** @param width most characters of a line */
+    /** @param width the maximum line length */
     static List<String> of(TransferMembers found, int width) {
         TransferReport transfer = found.transfer();
         List<String> lines = new ArrayList<>(Wrapping.lines(
@@ -51,7 +51,7 @@ final class RecipientsText {
         return receivers == null ? "" : ", " + receivers.verified() + " of " + receivers.members() + " verified";
     }
 
-    /** Why a transfer was cancelled stands above all members. */
+    /** The reason for a cancellation is already in the heading. */
     private static String detail(Member member) {
         if (member.hook() != null) {
             return "hook: " + HookText.of(member.hook());
@@ -72,7 +72,7 @@ final class RecipientsText {
         };
     }
 
-    /** Nothing for those of whom it is not known. */
+    /** Returns an empty string if the progress is unknown. */
     private static String done(Member member, TransferReport transfer) {
         boolean known = member.state().equals("RECEIVING") || member.verifiedBytes() > 0;
         if (!known && !member.state().equals(VERIFIED)) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan releases}: which versions of directories the members of a running node's group have. */
+/** {@code banyan releases}: lists the members' versions of received directories. */
 @Command(
         name = "releases",
         description = {
@@ -49,7 +49,7 @@ public final class ReleasesCommand implements Runnable {
         this.console = console;
     }
 
-    /** The same version at all members that have it. */
+    /** One version, with an entry for each member that has it. */
     private static final class Row {
         private final List<Version> everywhere = new ArrayList<>();
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan rollback}: members go back to a version of a directory that they keep. */
+/** {@code banyan rollback}: switches members to another version of a directory. */
 @Command(
         name = "rollback",
         description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan send}: a running node sends a file or a directory to its group. */
+/** {@code banyan send}: sends a file, a directory or stdin through a running node. */
 @Command(
         name = "send",
         description = {
@@ -142,7 +142,7 @@ public final class SendCommand implements Runnable {
         this(console, System.in, new JvmSignals());
     }
 
-    /** @param stdin in place of that of this process */
+    /** Reads from the given stream instead of the stdin of this process. */
     public SendCommand(Console console, InputStream stdin, Signals signals) {
         this.console = console;
         this.stdin = new Stdin(stdin);

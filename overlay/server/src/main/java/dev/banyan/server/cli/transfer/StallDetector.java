@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Notices when a transfer does not move and names those that hold it up. Used by one thread. */
+/** Detects a stalled transfer and names the recipients that it is waiting for. Not thread-safe. */
 final class StallDetector {
     private static final Duration FIRST_WARNING = Duration.ofSeconds(5);
     private static final int NAMES_MAX = 5;
@@ -25,10 +25,10 @@ final class StallDetector {
     }
 
     /**
-     * Looks at how far it is.
+     * Records the current progress.
      *
      * @param nowNanos monotonic time; never decreases
-     * @return what to tell: after 5 s without a move, then each time the time without one has doubled
+     * @return a warning after 5 s without progress, and again whenever that time has doubled
      */
     Optional<String> check(long nowNanos, SendReport report) {
         Snapshot snapshot = Snapshot.of(report);

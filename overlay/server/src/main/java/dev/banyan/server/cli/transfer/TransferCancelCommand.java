@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code banyan transfers cancel}: ends a transfer for the whole group. */
+/** {@code banyan transfers cancel}: cancels a transfer on all members. */
 @Command(
         name = "cancel",
         description = {
@@ -23,7 +23,7 @@ final class TransferCancelCommand implements Runnable {
             description = "The transfer ID, as listed by 'banyan transfers'.")
     private String id = "";
 
-    /** Has the options that name the node, wherever they stand. */
+    /** Receives the options that select the node, wherever they appear on the command line. */
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private TransfersCommand parent;

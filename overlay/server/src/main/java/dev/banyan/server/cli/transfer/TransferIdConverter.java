@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the id of a transfer, which becomes a part of a path. */
+/** Validates a transfer ID, which becomes part of a URL path. */
 final class TransferIdConverter implements ITypeConverter<String> {
     private static final Pattern FORM = Pattern.compile(Names.NODE + "/[0-9]+/[0-9]+");
 

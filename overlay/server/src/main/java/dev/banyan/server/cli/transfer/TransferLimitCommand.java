@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code banyan transfers limit}: bounds a transfer that is under way. */
+/** {@code banyan transfers limit}: changes the rate limit of a running transfer. */
 @Command(
         name = "limit",
         description = {
@@ -36,7 +36,7 @@ final class TransferLimitCommand implements Runnable {
             description = "Bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes the limit.")
     private BitRate rate = new BitRate(0);
 
-    /** Has the options that name the node, wherever they stand. */
+    /** Receives the options that select the node, wherever they appear on the command line. */
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private TransfersCommand parent;

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Follows what a node sends for a command, and tells how it ends. Used by one thread. */
+/** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    /** Larger files do not go out with their announcement, whatever banyan.bulk.inline-limit is. */
+    /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
     private static final int ANNOUNCED_BYTES_MAX = 32 << 10;
 
-    /** Members that an error names. */
+    /** The maximum number of members in an error message. */
     private static final int FAILURES_MAX = 5;
 
     /** Outcomes of members that still get the file if they return. */
@@ -38,10 +38,7 @@ public final class TransferMonitor {
     private final WaitTarget wait;
     private final boolean json;
 
-    /**
-     * @param wait for how many members
-     * @param json whether the result is printed as an object
-     */
+    /** @param json whether to print the result as JSON */
     public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
         this.console = console;
         this.signals = signals;
@@ -51,9 +48,9 @@ public final class TransferMonitor {
     }
 
     /**
-     * Waits, and prints the result.
+     * Waits for the transfer and prints the result.
      *
-     * @throws CommandFailedException if fewer members have it than it waits for
+     * @throws CommandFailedException if fewer recipients succeed than required
      */
     public void follow(AdminClient client, SendReport begun) {
         if (begun.rollbackVersion() != null) {
@@ -103,7 +100,7 @@ public final class TransferMonitor {
             try {
                 return watch(client, begun, progress);
             } finally {
-                // Else the progress line would not wait until it is drawn for the last time.
+                // Clear the interrupt, so that closing the progress bar waits for its final redraw.
                 Thread.interrupted();
             }
         } catch (CommandFailedException e) {
@@ -139,7 +136,7 @@ public final class TransferMonitor {
                 : ", hook succeeded on " + report.hooks().worked() + " of " + report.withHook();
     }
 
-    /** What a receiver that is alive has, on average. */
+    /** Returns the average progress of the recipients that have not failed. */
     private static long bytesEach(SendReport report) {
         int alive = report.members() - report.failed();
         return alive <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / alive);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code banyan transfers show}: who has a file, and how far the others are. */
+/** {@code banyan transfers show}: shows each recipient's progress. */
 @Command(
         name = "show",
         description = {
@@ -28,7 +28,7 @@ final class TransferShowCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    /** Has the options that name the node, wherever they stand. */
+    /** Receives the options that select the node, wherever they appear on the command line. */
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private TransfersCommand parent;

@@ -8,16 +8,16 @@ import dev.banyan.server.cli.text.Wrapping;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Transfers at a node, for people: a line each, below a line of headings. */
+/** Formats a node's transfers as a table. */
 final class TransferTable {
     private static final String NOTE_INDENT = "    ";
 
     private TransferTable() {}
 
     /**
-     * In a terminal the reason of a failure has lines of its own; elsewhere it ends the line of its transfer.
+     * On a terminal, the reason for a failure gets its own lines; otherwise it is the last column.
      *
-     * @param width most characters of a line
+     * @param width the maximum line length
      */
     static List<String> of(List<TransferReport> transfers, int width) {
         boolean whole = width == Integer.MAX_VALUE;
@@ -66,7 +66,7 @@ final class TransferTable {
         return lines;
     }
 
-    /** What the node does with it or how it ended, in a word. An earlier version does not tell how it ended. */
+    /** Returns the state or outcome in one word. Older nodes report no outcome. */
     static String state(TransferReport transfer) {
         String outcome = transfer.outcome();
         if ("COMPLETE".equals(outcome) && hasFailedHook(transfer)) {
@@ -110,12 +110,12 @@ final class TransferTable {
         return String.join("; ", parts);
     }
 
-    /** A stream that has not ended has a plus behind what has come of it. */
+    /** The size of an unfinished stream is marked with a plus sign. */
     static String size(TransferReport transfer) {
         return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
     }
 
-    /** How much of the file is where it is to go: at all receivers, or at this one. */
+    /** Returns the progress of all recipients on the source, and otherwise that of this node. */
     private static String done(TransferReport transfer) {
         if (transfer.growing()) {
             return "-";

@@ -42,7 +42,7 @@ public final class TransfersCommand implements Runnable {
         this.console = console;
     }
 
-    /** Of the node that this command or one below it was told to ask. */
+    /** Returns a client for the node that this command or its subcommand selects. */
     TransferClient client() {
         return node.client().transfers();
     }

@@ -6,9 +6,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * What a command that sends waits for.
+ * The value of {@code --wait}.
  *
- * @param members that must have the file: 0 for none, {@value #ALL} for all
+ * @param members the number of recipients that must succeed: 0 for none, {@value #ALL} for all
  */
 public record WaitTarget(int members) {
     private static final int ALL = Integer.MAX_VALUE;
@@ -23,7 +23,7 @@ public record WaitTarget(int members) {
         return members == 0;
     }
 
-    /** Whether so many have it, and have done what their hook has to do, that nothing more is waited for. */
+    /** Returns whether the transfer is over, or enough recipients have verified the file and run their hooks. */
     boolean isReached(SendReport report) {
         return report.done() || report.succeeded() >= members;
     }
