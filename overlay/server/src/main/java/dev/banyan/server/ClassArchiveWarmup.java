@@ -18,6 +18,7 @@ import dev.banyan.server.daemon.StandaloneNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,7 +134,7 @@ final class ClassArchiveWarmup {
     }
 
     private static void get(Path config, Path output) throws IOException {
-        HttpServer origin = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer origin = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), 0);
         origin.createContext("/", ClassArchiveWarmup::serve);
         origin.start();
         try {

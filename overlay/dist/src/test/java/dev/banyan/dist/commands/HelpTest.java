@@ -10,6 +10,7 @@ import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.cli.help.CommandHelp;
 import dev.banyan.server.cli.help.ManualPage;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 
 /** Enforces the conventions of {@link CommandHelp} for the commands of all modules. */
 class HelpTest {
@@ -93,6 +95,21 @@ class HelpTest {
                     assertThat(parsed.stream().map(line -> line.getCommandSpec().qualifiedName()))
                             .contains(command.name());
                 });
+    }
+
+    /** Picocli's own converter expects ISO 8601, and says so in its errors. */
+    @Test
+    void everyDurationHasAConverter() {
+        assertThat(arguments(BANYAN).filter(argument -> argument.type() == Duration.class))
+                .isNotEmpty()
+                .allSatisfy(argument ->
+                        assertThat(argument.converters()).as("%s", argument).isNotEmpty());
+    }
+
+    private static Stream<ArgSpec> arguments(CommandLine command) {
+        return Stream.concat(
+                command.getCommandSpec().args().stream(),
+                command.getSubcommands().values().stream().flatMap(HelpTest::arguments));
     }
 
     @Test

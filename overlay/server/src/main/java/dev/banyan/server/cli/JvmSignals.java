@@ -18,7 +18,8 @@ public final class JvmSignals implements Signals {
             try {
                 handle(name, receiver);
             } catch (InvocationTargetException e) {
-                // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. They then terminate the process.
+                // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. They then terminate the
+                // process.
                 if (!(e.getCause() instanceof IllegalArgumentException)) {
                     throw new IllegalStateException("cannot handle SIG" + name, e);
                 }
@@ -40,7 +41,8 @@ public final class JvmSignals implements Signals {
             receiver.received("SIG" + name, number);
             return null;
         };
-        Object handler = Proxy.newProxyInstance(JvmSignals.class.getClassLoader(), new Class<?>[] {handlerType}, onSignal);
+        Object handler =
+                Proxy.newProxyInstance(JvmSignals.class.getClassLoader(), new Class<?>[] {handlerType}, onSignal);
         signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
     }
 

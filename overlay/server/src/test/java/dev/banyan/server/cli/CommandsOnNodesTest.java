@@ -276,7 +276,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void publishingToNobodyFailsAndNamesWhatStandsForNoMember() {
+    void publishingToAnUnknownNameOrLabelFails() {
         TestConsole writer = new TestConsole();
         assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);
         assertThat(publish(writer, "lost\n", "zones", "--to", "b,bb")).isEqualTo(ExitCode.FAILED);
@@ -284,7 +284,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void getAlsoBringsTheFileToTheMembersWithALabel() throws IOException {
+    void getAlsoPreloadsTheMembersWithALabel() throws IOException {
         awaitLabels();
         byte[] content = new byte[700_000];
         new Random(3).nextBytes(content);
@@ -367,7 +367,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void whoPublishesWhileTheNodeLeavesIsToldSo() throws IOException {
+    void publishingFailsWhenTheNodeLeaves() throws IOException {
         StandaloneNode leaving = start("c", "");
         TestConsole writer = new TestConsole();
         CompletableFuture<Integer> writing = CompletableFuture.supplyAsync(
@@ -539,7 +539,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void whoIsInterruptedIsToldHowToCancelTheTransfer() throws IOException {
+    void anInterruptedSendPrintsHowToCancelTheTransfer() throws IOException {
         Path file = Files.write(directory.resolve("slow.bin"), new byte[1 << 20]);
         TestConsole sender = new TestConsole();
         CompletableFuture<Integer> sending =
@@ -562,7 +562,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    void whoSendsWhatAllHaveIsToldSo() throws IOException {
+    void resendingUnchangedContentReportsThatNoDataWasSent() throws IOException {
         byte[] content = new byte[100_000];
         new Random(1).nextBytes(content);
         Path file = Files.write(directory.resolve("twice.bin"), content);

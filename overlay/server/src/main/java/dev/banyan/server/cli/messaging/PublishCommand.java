@@ -148,7 +148,7 @@ public final class PublishCommand implements Runnable {
                         .append(gone.cause())
                         .append(')'));
         if (acknowledgement.rootChanged()) {
-            text.append("; the root changed during delivery");
+            text.append("; the root may have changed during delivery");
         }
         return text.toString();
     }

@@ -63,7 +63,7 @@ class AdminConnectionTest extends AdminCommandTest {
     }
 
     @Test
-    void aTokenThatIsNotTakenIsOfAnotherNodeOrLife() throws IOException {
+    void aRejectedTokenIsAttributedToAnotherNodeOrRun() throws IOException {
         Files.writeString(admin.stateFile("admin.token"), "decaf");
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);

@@ -82,7 +82,7 @@ class GetCommandTest {
     }
 
     @Test
-    void aNodeBringsTheFile() throws Exception {
+    void downloadsThroughTheNode() throws Exception {
         Path file = directory.resolve("copy.tar");
         assertThat(get(config(), url(), "-o", file.toString(), "--digest", digest(), "--json"))
                 .as(console.err())

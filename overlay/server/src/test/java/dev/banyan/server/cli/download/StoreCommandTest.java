@@ -51,7 +51,7 @@ class StoreCommandTest {
     }
 
     @Test
-    void whatIsKeptIsShownByTheNamesThatPeopleKnow() {
+    void listShowsEntriesByName() {
         assertThat(run("list")).as(console.err()).isEqualTo(ExitCode.OK);
         assertThat(console.out()).contains("app.tar", "layer", "5 bytes", "7 bytes", DIGEST);
         assertThat(run("list", "--json")).isEqualTo(ExitCode.OK);
@@ -59,7 +59,7 @@ class StoreCommandTest {
     }
 
     @Test
-    void whatIsDamagedIsRemoved() throws IOException {
+    void verifyRemovesCorruptEntries() throws IOException {
         assertThat(run("verify")).as(console.err()).isEqualTo(ExitCode.OK);
         assertThat(console.out()).contains("2 valid, 0 corrupt, 0 without a known digest");
         Files.writeString(store.path(DIGEST), "cantent");
@@ -72,7 +72,7 @@ class StoreCommandTest {
     }
 
     @Test
-    void whatIsNamedIsRemoved() {
+    void removeAcceptsUrlsAndDigests() {
         assertThat(run("remove", "nothing")).isEqualTo(ExitCode.FAILED);
         assertThat(console.err()).contains("no cache entry matches 'nothing'", "banyan store list");
         assertThat(run("remove", URL, DIGEST)).as(console.err()).isEqualTo(ExitCode.OK);

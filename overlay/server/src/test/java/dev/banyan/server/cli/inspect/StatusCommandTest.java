@@ -143,7 +143,7 @@ class StatusCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatALaterVersionTellsBesidesIsNoFault() {
+    void unknownFieldsFromANewerNodeAreIgnored() {
         String report = answer(MEMBER, CHILD, TRAFFIC);
         admin.answers("GET /v1/status", 200, report.replaceFirst("\\{", "{\"mood\":\"good\","));
         run("status");

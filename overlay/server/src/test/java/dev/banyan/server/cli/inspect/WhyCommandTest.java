@@ -36,7 +36,7 @@ class WhyCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void tellsOfARootAndOfWhoeverHasNoPlace() {
+    void describesARootAnOrphanAndAnUnattachedMember() {
         answer("a", """
                 {"at":"%s","kind":"PARENT_CHANGED","from":"b","to":null,"cause":"PARENT_LOST","detail":"it was the heir of the last root",
                 "rttMillis":0.0,"delayToRootMillis":0.0,"detachedMillis":3.0,
@@ -60,7 +60,7 @@ class WhyCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whoIsNoMemberIsNamed() {
+    void anUnknownMemberIsNamed() {
         admin.answers("GET /v1/members/node-9/why", 404, "{\"error\":\"no member 'node-9'\"}");
 
         assertThat(run("why", "node-9")).isEqualTo(ExitCode.FAILED);

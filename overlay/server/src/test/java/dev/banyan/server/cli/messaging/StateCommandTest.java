@@ -196,7 +196,7 @@ class StateCommandTest {
     }
 
     @Test
-    void whatCannotBeAskedIsToldAtOnce() {
+    void anUnknownMemberOrProgramFailsImmediately() {
         assertThat(command(ExitCode.FAILED, "a", Stream.of("ask", "any", "--to", "c"))
                         .err())
                 .contains("no member is called c");

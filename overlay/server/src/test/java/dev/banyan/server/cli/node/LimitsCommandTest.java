@@ -14,7 +14,7 @@ class LimitsCommandTest extends AdminCommandTest {
             "{\"upBitsPerSecond\":40000000,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":10000000}";
 
     @Test
-    void withoutAnOptionPrintsWhatHolds() {
+    void printsTheCurrentLimitsWithoutAnOption() {
         admin.answers("GET /v1/limits", 200, SOME);
 
         assertThat(run("limits")).as(recorded.err()).isEqualTo(ExitCode.OK);

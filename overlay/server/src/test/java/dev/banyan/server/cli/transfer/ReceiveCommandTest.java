@@ -141,7 +141,7 @@ class ReceiveCommandTest {
     }
 
     @Test
-    void whatWasOverBeforeItCameIsIgnored() {
+    void transfersThatEndedBeforeItJoinedAreIgnored() {
         TransferStatus old = new TransferStatus(
                 "node-1/17/0", "node-1", "old", 9, 0, 0, State.ENDED, 0, 0, 0, 0, 0, 0, Duration.ZERO, "");
         node.shows(old, status(State.COMPLETE, 1_000, ""));
@@ -218,7 +218,7 @@ class ReceiveCommandTest {
     }
 
     @Test
-    void saysThatNobodyTookItIn() {
+    void failsIfNoClusterAdmitsTheNode() {
         node.takenIn = false;
 
         assertThat(run("--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
@@ -229,7 +229,7 @@ class ReceiveCommandTest {
     }
 
     @Test
-    void whatIsInTheWayEndsItAtOnce() {
+    void anObstacleToJoiningFailsImmediately() {
         node.takenIn = false;
         node.obstacle = Optional.of("10.0.0.7:7350 speaks TLS and this node does not");
 

@@ -33,7 +33,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatIsSaidOfADirectoryGoesToTheNode() {
+    void directoryOptionsAreSentToTheNode() {
         admin.answers(SEND, 202, json(begun()));
 
         assertThat(run(
@@ -57,7 +57,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatANodeFindsOutLateIsAFailure() {
+    void anErrorAfterASuccessStatusIsAFailure() {
         admin.answers(SEND, 202, "\n\n{\"error\":\"the directory /srv/app changed\"}");
 
         assertThat(run("send", "/srv/app")).isEqualTo(ExitCode.FAILED);
@@ -110,7 +110,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatIsNothingToWaitForIsWrongUsage() {
+    void anInvalidWaitIsAUsageError() {
         for (String wrong : List.of("some", "0", "-1", "1.5")) {
             assertThat(run("send", "README.md", "--wait=" + wrong)).isEqualTo(ExitCode.USAGE);
             assertThat(recorded.err()).contains("'" + wrong + "' is not 'all', 'none' or a positive number of members");
@@ -149,7 +149,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whoLacksTheFileIsNamedWithOutcomeAndReason() {
+    void failedRecipientsAreListedWithOutcomeAndReason() {
         List<Missing> missing = List.of(
                 new Missing("node-3", "FAILED", "no space left on device"), new Missing("node-44", "GONE", "it died"));
         admin.answers(SEND, 202, json(begun()))
@@ -197,7 +197,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void aRehearsalTellsWhoLacksHowMuch() {
+    void aDryRunShowsHowMuchEachRecipientNeeds() {
         SendReport.DryRun rehearsal = new SendReport.DryRun(
                 2.1,
                 List.of(new SendReport.Shortfall("web-1", 0), new SendReport.Shortfall("web-2", 300_000)),
@@ -215,7 +215,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void aMemberThatWouldNotGetItFailsTheRehearsal() {
+    void aDryRunFailsIfARecipientWouldFail() {
         SendReport.DryRun rehearsal = new SendReport.DryRun(null, List.of(), List.of());
         Missing missing = new Missing("web-3", "FAILED", "no room");
         admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, json(rehearsed(rehearsal, List.of(missing))));
@@ -253,7 +253,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatHindersTheSourceItselfIsTold() {
+    void aFailureOfTheSourceIsReported() {
         admin.answers(SEND, 202, json(begun()))
                 .answers(LOOK, 200, json(report(4, 0, 4, 0, true, "the file has changed", List.of())));
 
@@ -302,7 +302,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whoNamesAUrlIsToldHowToSendIt() {
+    void aUrlIsRejectedWithAlternatives() {
         assertThat(run("send", "https://example.org/pub/f.iso?mirror=2")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .contains("banyan preload", "curl -fL URL | banyan send - --name f.iso --node ")
@@ -313,7 +313,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whoNamesAFileWithADashIsToldHowToWriteIt() throws IOException {
+    void aFileThatStartsWithADashGetsAHint() throws IOException {
         Path file = Files.createFile(Path.of("-dash.txt"));
         try {
             assertThat(run("send", file.toString())).isEqualTo(ExitCode.USAGE);

@@ -115,7 +115,7 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void aReceiverKnowsOnlyOfItselfAndSaysWhomToAsk() {
+    void aRecipientShowsOnlyItselfAndNamesTheSource() {
         admin.answers(
                 "GET /v1/transfers/node-22/17/1/members",
                 200,
@@ -187,7 +187,7 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whoHasTheFileWhenItIsCancelledIsTold() {
+    void cancelCountsTheRecipientsThatAlreadyHaveTheFile() {
         admin.answers(
                 "POST /v1/transfers/node-1/17/1/cancel",
                 200,
@@ -220,7 +220,7 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whatIsNoIdOrNoRateIsWrongUsage() {
+    void anInvalidIdOrRateIsAUsageError() {
         assertThat(run("transfers", "cancel", "../leave")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("'../leave' is not a transfer ID");
         assertThat(run("transfers", "limit", "node-1/17/1", "fast")).isEqualTo(ExitCode.USAGE);
