@@ -127,8 +127,8 @@ final class Verdict {
     }
 
     private String repairs(DemoReport report) {
-        if (report.killed() == 0 && report.orphans() == 0 && report.reattachments() == 0) {
-            return "Repair: not needed; no node was killed or lost its parent";
+        if (report.orphans() == 0 && report.reattachments() == 0) {
+            return "Repair: not needed; no node lost its parent";
         }
         return "Repair: " + Format.count(report.orphans(), "orphan", "orphans") + ", "
                 + Format.count(report.reattachments(), "re-attachment", "re-attachments") + ", the slowest after "

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole groups whose trees are planned by their oldest member. */
 class PlannedSimulationTest {
-    private static final long SECOND = 1_000_000_000L;
 
     static LongStream seeds() {
         return SimGroups.seeds(8).limit(8);

@@ -39,6 +39,6 @@ class FaultLogTest {
         assertThat(lines.list).hasSize(3);
         log.log(TimeUnit.SECONDS.toNanos(61), "evil", LinkReason.EMPTY_FRAME, "x");
         assertThat(lines.list).hasSize(4);
-        assertThat(lines.list.get(3).getFormattedMessage()).contains("999 more");
+        assertThat(lines.list.get(3).getFormattedMessage()).contains("999 similar messages suppressed");
     }
 }

@@ -67,7 +67,7 @@ class HandshakeCodecTest {
     void namesTheFieldThatIsWrong() {
         Hello wrong = new Hello(3, 1, "c", "g", A, B, new LinkKind.Repair());
         assertThatThrownBy(() -> HandshakeCodec.decodeHello(Unpooled.wrappedBuffer(HandshakeCodec.encode(wrong))))
-                .hasMessageContaining("versions 3 to 1");
+                .hasMessageContaining("version range 3 to 1");
         Hello longName = new Hello(1, 1, "c".repeat(201), "g", A, B, new LinkKind.Repair());
         assertThatThrownBy(() -> HandshakeCodec.decodeHello(Unpooled.wrappedBuffer(HandshakeCodec.encode(longName))))
                 .hasMessageContaining("'cluster' is longer");

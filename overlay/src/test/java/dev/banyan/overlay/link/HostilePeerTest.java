@@ -155,7 +155,7 @@ class HostilePeerTest {
                 peer.send(hello);
                 await().until(() -> node.service.counters().linksOpened() == opened);
                 peer.send(bad[i]);
-                assertThat(new String(peer.readToEnd(), StandardCharsets.UTF_8)).contains("a ");
+                assertThat(new String(peer.readToEnd(), StandardCharsets.UTF_8)).contains("invalid ");
             }
             await().until(() -> node.accepted.ends.size() == ends + 1);
             assertThat(node.accepted.ends.get(i).reason()).isEqualTo(reasons[i]);

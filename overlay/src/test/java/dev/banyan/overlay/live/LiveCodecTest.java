@@ -202,14 +202,14 @@ class LiveCodecTest {
         assertRefused(frame(FrameKinds.GRANT, 1, 5, tooFar), "end of a credit range is " + tooFar);
         assertRefused(frame(FrameKinds.POSITIONS, 1 << 29, 1), "number of positions is 536870912, but the rest");
         assertRefused(frame(FrameKinds.POSITIONS, 1, 1, tooFar, 0, 0), "first position is " + tooFar);
-        assertRefused(frame(FrameKinds.POSITIONS, 1, 1, 0, 0, tooFar + 1), "have is " + (tooFar + 1));
+        assertRefused(frame(FrameKinds.POSITIONS, 1, 1, 0, 0, tooFar + 1), "end of the log is " + (tooFar + 1));
         assertRefused(frame(FrameKinds.DEMOTED, 1, 2), "the demotion flag is 2");
         assertRefused(frame(FrameKinds.REPORT, 2), "report continuation flag is 2");
-        assertRefused(frame(FrameKinds.REPORT, 0, 256, 0, 0, 0, 0), "height is 256, not 0 to 255");
+        assertRefused(frame(FrameKinds.REPORT, 0, 256, 0, 0, 0, 0), "height is 256; expected 0 to 255");
         assertRefused(
                 frame(FrameKinds.REPORT, 0, 0, 0, 0, 1, 1, 8, 1, tooFar, 0),
                 "highest position of an extent is " + tooFar);
-        assertRefused(frame(FrameKinds.TOPIC_SYNCED, 601), "the topic is 601, not 0 to 600");
+        assertRefused(frame(FrameKinds.TOPIC_SYNCED, 601), "the topic is 601; expected 0 to 600");
         assertRefused(frame(FrameKinds.TOPIC_SYNCED, 1, ' '), "a topic name must have 1 to 200 characters");
         assertRefused(raw(FrameKinds.TOPIC_SYNCED, 2, 'a', '\n'), "control character 10 at index 1");
         assertRefused(raw(FrameKinds.TOPIC_SYNCED, 1, 0xC3), "the topic (1 bytes) is not valid UTF-8");

@@ -21,7 +21,11 @@ public final class Damage {
     /** Reads a message, and throws only what is no error of the decoder's. */
     @FunctionalInterface
     public interface Decoder {
-        /** @param kind of which of the valid messages the bytes were */
+        /**
+         * Decodes damaged bytes.
+         *
+         * @param kind of which of the valid messages the bytes were
+         */
         void decode(int kind, byte[] bytes);
     }
 

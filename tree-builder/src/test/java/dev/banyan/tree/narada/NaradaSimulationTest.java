@@ -53,7 +53,7 @@ class NaradaSimulationTest {
     void aMeshOf128HasShortWaysOverFewLinks() {
         overSeeds(Math.min(2, SEEDS), seed -> {
             MeshWorld world = settled(seed, 128);
-            world.run(Duration.ofSeconds(300));
+            world.run(Duration.ofMinutes(5));
             world.settle(Duration.ofSeconds(10));
             assertThat(world.maxDegree).isLessThanOrEqualTo(world.settings.maxDegree());
             assertThat(world.rdp().at(90)).isLessThan(2.5);
@@ -113,7 +113,7 @@ class NaradaSimulationTest {
     void livesWithLoss() {
         disturb(32, Duration.ofSeconds(90), world -> {
             world.loss = 0.05;
-            world.run(Duration.ofSeconds(120));
+            world.run(Duration.ofMinutes(2));
             world.loss = 0;
         });
     }
