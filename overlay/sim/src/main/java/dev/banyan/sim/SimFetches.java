@@ -104,6 +104,7 @@ public final class SimFetches {
 
     void ended(TransferHeader header, CoordinatorEffect.End end) {
         apply(core.ended(shell.now(), header, end));
+        apply(core.closed(header));
     }
 
     private void apply(List<FetchEffect> effects) {

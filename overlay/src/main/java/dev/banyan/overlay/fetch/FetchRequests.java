@@ -35,14 +35,16 @@ public final class FetchRequests {
     @FunctionalInterface
     private interface Miss {
         /** Empty if the content has entered the cache meanwhile. */
-        Optional<SharedCopy> join() throws SharedCopy.Failure;
+        Optional<SharedCopy> join(CacheLookups.Lookup lookup) throws SharedCopy.Failure;
     }
 
     private final Fetches fetches;
     private final GroupContext group;
     private final FetchResources resources;
+    private final CacheLookups lookups;
 
-    FetchRequests(Fetches fetches, GroupContext group, FetchResources resources) {
+    FetchRequests(Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups) {
+        this.lookups = lookups;
         this.fetches = fetches;
         this.group = group;
         this.resources = resources;
@@ -109,7 +111,7 @@ public final class FetchRequests {
                 content.bytes(),
                 content.request().toString(),
                 options.onlyFromGroup() ? FetchRequest.Mode.GROUP_ONLY : mode);
-        return cachedOr(key, () -> {
+        return cachedOr(key, lookup -> {
             Optional<String> noRoom =
                     content.bytes() > (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX
                             ? Optional.of("it is larger than a transfer can be")
@@ -119,7 +121,7 @@ public final class FetchRequests {
             }
             return onLoop(answer -> {
                 try {
-                    answer.complete(fetches.join(request, content, options.limitBitsPerSecond(), preload));
+                    answer.complete(fetches.join(lookup, request, content, options.limitBitsPerSecond(), preload));
                 } catch (SharedCopy.Failure e) {
                     answer.completeExceptionally(e);
                 }
@@ -129,22 +131,24 @@ public final class FetchRequests {
 
     /** The cached copy, or one that another member has cached. Blocks. */
     SharedCopy inquire(String key) throws SharedCopy.Failure {
-        return cachedOr(key, () -> onLoop(answer -> fetches.inquire(key, answer)));
+        return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, answer)));
     }
 
     private SharedCopy cachedOr(String key, Miss miss) throws SharedCopy.Failure {
-        for (int lookup = 0; lookup < LOOKUPS_MAX; lookup++) {
-            Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
-            if (cached.isPresent()) {
-                return cached.get();
-            }
-            if (lookup > 0) {
-                // The core had it as cached, so somebody has removed the file.
-                fetches.evicted(key);
-            }
-            Optional<SharedCopy> joined = miss.join();
-            if (joined.isPresent()) {
-                return joined.get();
+        for (int attempt = 0; attempt < LOOKUPS_MAX; attempt++) {
+            try (CacheLookups.Lookup lookup = lookups.begin(key)) {
+                Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
+                if (cached.isPresent()) {
+                    return cached.get();
+                }
+                if (attempt > 0) {
+                    // It should have been in the cache, so the file has been removed.
+                    fetches.evicted(key);
+                }
+                Optional<SharedCopy> joined = miss.join(lookup);
+                if (joined.isPresent()) {
+                    return joined.get();
+                }
             }
         }
         throw new SharedCopy.Failure(

@@ -54,6 +54,7 @@ public final class Fetches implements FetchHandler {
     private final FetchResources resources;
     private final FetchCore core;
     private final CacheQueries queries;
+    private final CacheLookups lookups = new CacheLookups();
     private final FetchRequests requests;
     private final Preloads preloads;
     /** By the name of the cache entry; any thread may read it. */
@@ -67,7 +68,7 @@ public final class Fetches implements FetchHandler {
         this.resources = resources;
         this.core = new FetchCore(wiring.self());
         this.queries = new CacheQueries(wiring);
-        this.requests = new FetchRequests(this, group, resources);
+        this.requests = new FetchRequests(this, group, resources, lookups);
         this.preloads = new Preloads(this, wiring, announcer, resources);
     }
 
@@ -90,16 +91,20 @@ public final class Fetches implements FetchHandler {
      * @return empty if the content has entered the cache meanwhile
      */
     Optional<SharedCopy> join(
-            FetchRequest request, OriginContent content, long limit, PendingFetch.@Nullable Preload preload)
+            CacheLookups.Lookup lookup,
+            FetchRequest request,
+            OriginContent content,
+            long limit,
+            PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
         String key = request.key();
         Optional<FetchCore.Rejection> rejection = group.isOver()
                 ? Optional.of(new FetchCore.Rejection(GroupContext.LEFT, Fallback.NONE))
                 : core.rejection(wiring.nowNanos(), request);
-        if (core.isCached(key) || (rejection.isPresent() && find(key) == null)) {
+        if (mustLookAgain(lookup) || (rejection.isPresent() && find(key) == null)) {
             store().space().release(key);
         }
-        if (core.isCached(key)) {
+        if (mustLookAgain(lookup)) {
             return Optional.empty();
         }
         if (rejection.isPresent()) {
@@ -121,13 +126,20 @@ public final class Fetches implements FetchHandler {
     }
 
     /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
-    void inquire(String key, CompletableFuture<Optional<SharedCopy>> answer) {
-        PendingFetch pending = find(key);
-        if (pending == null) {
-            queries.ask(key, answer);
+    void inquire(CacheLookups.Lookup lookup, CompletableFuture<Optional<SharedCopy>> answer) {
+        PendingFetch pending = find(lookup.key());
+        if (mustLookAgain(lookup)) {
+            answer.complete(Optional.empty());
+        } else if (pending == null) {
+            queries.ask(lookup.key(), answer);
         } else {
-            answer.complete(core.isCached(key) ? Optional.empty() : Optional.of(pending.copy));
+            answer.complete(Optional.of(pending.copy));
         }
+    }
+
+    /** Whether the content may have entered the cache after a client missed it there. */
+    private boolean mustLookAgain(CacheLookups.Lookup lookup) {
+        return core.isCached(lookup.key()) || (lookup.isStale() && find(lookup.key()) == null);
     }
 
     /** Whether a file of the cache is being written or read. Any thread. */
@@ -176,7 +188,10 @@ public final class Fetches implements FetchHandler {
         if (core.role(header) == FetchCore.Role.PASS_ON) {
             return ContentSink.NONE;
         }
-        return Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header)).copy;
+        PendingFetch pending =
+                Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header));
+        var unused = closed.thenRun(() -> laterIfTracked(FetchCore.keyOf(header), pending, () -> core.closed(header)));
+        return pending.copy;
     }
 
     @Override
@@ -232,7 +247,7 @@ public final class Fetches implements FetchHandler {
         apply(core.stateChanged(header, state));
         if (core.isCached(key)) {
             store().space().release(key);
-            require(key).copy.named();
+            require(key).copy.settle();
         }
     }
 
@@ -309,6 +324,11 @@ public final class Fetches implements FetchHandler {
         group.later(() -> apply(input.get()));
     }
 
+    /** Drops the input if the core has forgotten the content, whose key may belong to a new request by now. */
+    private void laterIfTracked(String key, @Nullable PendingFetch pending, Supplier<List<FetchEffect>> input) {
+        later(() -> Objects.equals(find(key), pending) ? input.get() : List.of());
+    }
+
     private void apply(List<FetchEffect> effects) {
         apply(effects, null);
     }
@@ -320,7 +340,6 @@ public final class Fetches implements FetchHandler {
         runner.calls.forEach(wiring::tell);
     }
 
-    /** Ignores news of content that the core has forgotten, whose key may belong to a new request by now. */
     private final class CopyListener implements IncomingCopy.Owner {
         private final String key;
         private @Nullable PendingFetch pending;
@@ -330,7 +349,7 @@ public final class Fetches implements FetchHandler {
         }
 
         private void tell(Supplier<List<FetchEffect>> input) {
-            later(() -> Objects.equals(find(key), pending) ? input.get() : List.of());
+            laterIfTracked(key, pending, input);
         }
 
         @Override
@@ -419,7 +438,12 @@ public final class Fetches implements FetchHandler {
 
         @Override
         public void forget(FetchEffect.Forget effect) {
+            IncomingCopy copy = require(effect.key()).copy;
             pendingByName.remove(StoredName.of(effect.key()));
+            if (copy.isComplete()) {
+                copy.settle();
+                lookups.invalidate(effect.key());
+            }
             store().space().release(effect.key());
         }
 

@@ -12,17 +12,11 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.MessageDigest;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Content while transfers write it into the cache, and its readers. Any thread. */
 final class IncomingCopy implements ContentSink, SharedCopy {
-    /** Complete content gets its name once it is synced, which takes long for a large file on a slow disk. */
-    private static final Duration NAMING_MAX = Duration.ofMinutes(2);
-
-    private static final Duration NAMING_POLL = Duration.ofMillis(20);
-
-    /** Tells the group's event loop what other threads find out. */
+    /** Forwards the findings of other threads to the group's event loop. */
     interface Owner {
         void completed();
 
@@ -42,7 +36,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     private @Nullable VerifiedFile file;
     private long readableBytes;
     private boolean complete;
-    private boolean named;
+    private boolean settled;
     private @Nullable Failure failure;
     private int readers;
 
@@ -61,7 +55,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         from = source;
     }
 
-    /** A new transfer starts with less than the former one had: readers beyond that wait. */
+    /** A new transfer starts with less than the previous one had: readers beyond that wait. */
     @Override
     public synchronized void readable(VerifiedFile source, long count) {
         if (count > 0) {
@@ -100,9 +94,9 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         }
     }
 
-    /** The content has its name in the cache. */
-    synchronized void named() {
-        named = true;
+    /** The content has been renamed into the cache, or never will be. */
+    synchronized void settle() {
+        settled = true;
         notifyAll();
     }
 
@@ -118,26 +112,38 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     /** Whether it is still being written, or read. */
     synchronized boolean isInUse() {
-        return readers > 0 || (!named && failure == null);
+        return readers > 0 || (!settled && failure == null);
     }
 
-    /** Waits until the content has its name in the cache. */
-    void awaitNamed() throws IOException {
+    /** Waits until the content has been renamed into the cache. Its file is synced first, which takes long on a slow disk. */
+    void awaitCommit() throws IOException {
         try (Cursor cursor = open()) {
             cursor.await(bytes);
         }
-        long deadlineNanos = System.nanoTime() + NAMING_MAX.toNanos();
-        while (store.find(key).isEmpty()) {
-            synchronized (this) {
-                if (named || failure != null || System.nanoTime() - deadlineNanos > 0) {
-                    if (store.find(key).isPresent()) {
-                        return;
-                    }
-                    owner.damaged();
-                    throw new Failure("the cached copy is missing", Fallback.REJOIN, failure);
-                }
+        if (store.find(key).isPresent()) {
+            return;
+        }
+        Failure cause;
+        synchronized (this) {
+            while (!settled && failure == null) {
+                awaitChange();
             }
-            Retries.pause(NAMING_POLL);
+            cause = failure;
+        }
+        if (store.find(key).isEmpty()) {
+            owner.damaged();
+            throw new Failure("the cached copy is missing", Fallback.REJOIN, cause);
+        }
+    }
+
+    /** Call with this object's lock. */
+    @SuppressWarnings("WaitNotInLoop") // Each caller loops over its own condition.
+    private void awaitChange() throws InterruptedIOException {
+        try {
+            wait();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
         }
     }
 
@@ -176,23 +182,23 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
         @Override
         public VerifiedFile await(long end) throws IOException {
-            Cursor named = cached;
-            if (named == null) {
+            Cursor committed = cached;
+            if (committed == null) {
                 VerifiedFile growing = awaitGrowing(end);
                 if (growing != null) {
                     return growing;
                 }
-                awaitNamed();
-                named = new CachedCopy(store, key, bytes, owner::damaged).open();
-                cached = named;
+                awaitCommit();
+                committed = new CachedCopy(store, key, bytes, owner::damaged).open();
+                cached = committed;
             }
             if (closed) {
-                named.close();
+                committed.close();
             }
-            return named.await(end);
+            return committed.await(end);
         }
 
-        /** Null if only the named file is left. */
+        /** Null if only the committed file is left. */
         private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
             synchronized (IncomingCopy.this) {
                 while (!closed) {
@@ -206,12 +212,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                     if (isReadable && available() >= end && end < bytes) {
                         return file;
                     }
-                    try {
-                        IncomingCopy.this.wait();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                        throw new InterruptedIOException("interrupted");
-                    }
+                    awaitChange();
                 }
                 throw new ClosedChannelException();
             }
@@ -219,14 +220,14 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
         @Override
         public void failed(VerifiedFile source, StoreException cause) throws Failure {
-            Cursor named = cached;
-            if (named != null) {
-                named.failed(source, cause);
+            Cursor committed = cached;
+            if (committed != null) {
+                committed.failed(source, cause);
             } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
                 owner.damaged();
                 throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
             } else {
-                // If complete content is damaged, reading the named file finds that and evicts it.
+                // If complete content is damaged, reading the committed file finds that and evicts it.
                 unreadable = source;
             }
         }
@@ -238,9 +239,9 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                 closed = true;
                 IncomingCopy.this.notifyAll();
             }
-            Cursor named = cached;
-            if (named != null) {
-                named.close();
+            Cursor committed = cached;
+            if (committed != null) {
+                committed.close();
             }
         }
     }

@@ -102,7 +102,7 @@ public final class Preloads {
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             if (sharing.join() instanceof IncomingCopy copy) {
-                copy.awaitNamed();
+                copy.awaitCommit();
             }
             if (preload.begun().isDone()) {
                 return true;

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -49,9 +50,11 @@ public final class FetchCore {
         /** The transfer that writes the content here. */
         @Nullable
         TransferId transfer;
+        /** The transfers that may still rename a file of the content: those that have started and not closed. */
+        final List<TransferId> writers = new ArrayList<>();
         /** Whether all of it is here and verified. */
         boolean complete;
-        /** Whether it also has its name in the cache. */
+        /** Whether it has also been renamed into the cache. */
         boolean cached;
         /** When and why it fails unless a transfer starts; only without {@link #origin}. */
         @Nullable
@@ -156,7 +159,8 @@ public final class FetchCore {
 
     /** Another member is about to download content that is in this node's cache. */
     public List<FetchEffect> foundInCache(String key) {
-        if (!entries.containsKey(key)) {
+        Entry entry = entries.get(key);
+        if (entry == null || (entry.complete && entry.transfer == null)) {
             tell((directory, now) -> directory.keeps(now, key));
         }
         return effects.take();
@@ -219,6 +223,7 @@ public final class FetchCore {
             fail(key, otherLength(entry.bytes, header.fileBytes()), Fallback.BYPASS);
         } else if (entry != null && (!isOwn || isDownload(header))) {
             entry.transfer = header.id();
+            entry.writers.add(header.id());
             entry.deadline = null;
         }
         return effects.take();
@@ -289,7 +294,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** All of the content is here and verified; it is about to get its name in the cache. */
+    /** All of the content is here and verified; it is about to be renamed into the cache. */
     public List<FetchEffect> completed(String key) {
         Entry entry = entries.get(key);
         if (entry != null) {
@@ -297,7 +302,7 @@ public final class FetchCore {
             entry.deadline = null;
             if (entry.transfer == null) {
                 tell((directory, now) -> directory.unwant(now, key));
-                forget(key);
+                forgetIfSettled(key, entry);
             }
         }
         return effects.take();
@@ -332,7 +337,7 @@ public final class FetchCore {
         }
         if (entry.complete) {
             tell((directory, now) -> directory.unwant(now, key));
-            forget(key);
+            forgetIfSettled(key, entry);
         } else if (end.isWrongContent()) {
             fail(key, end.reason(), Fallback.RETRY_ONCE);
         } else if (wasDownload && !end.mayReturn()) {
@@ -341,6 +346,25 @@ public final class FetchCore {
             awaitTransfer(entry, "the member that had it has stopped: " + end.reason(), nowNanos);
         }
         return effects.take();
+    }
+
+    /** A transfer that has {@link #started} has closed its files, so it has either renamed its copy into the cache or never will. */
+    public List<FetchEffect> closed(TransferHeader header) {
+        Entry entry = entries.get(keyOf(header));
+        if (entry != null) {
+            entry.writers.remove(header.id());
+            if (entry.complete && entry.transfer == null) {
+                forgetIfSettled(keyOf(header), entry);
+            }
+        }
+        return effects.take();
+    }
+
+    /** Until complete content is renamed, a client misses it in the cache; without the entry it would start another download. */
+    private void forgetIfSettled(String key, Entry entry) {
+        if (entry.cached || entry.writers.isEmpty()) {
+            forget(key);
+        }
     }
 
     private void fail(String key, String reason, Fallback fallback) {
