@@ -10,11 +10,12 @@ import dev.banyan.overlay.fetch.origin.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Downloads content into a transfer, on a thread of its own, and tells the group that it is alive. */
+/** Downloads content into a transfer, on a thread of its own, and sends heartbeats to the group. */
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
@@ -56,8 +57,12 @@ final class Download {
 
     /** Starts filling the copy; returns at once. */
     void begin(DownloadWriter copy) {
-        heartbeat();
-        resources.blocking().execute(() -> run(copy));
+        try {
+            resources.downloads().execute(() -> run(copy));
+            heartbeat();
+        } catch (RejectedExecutionException e) {
+            fail(copy, DownloadFailure.CACHE, new IOException(e.getMessage(), e));
+        }
     }
 
     /** Stops the download without reporting a failure. Never blocks. */
@@ -101,7 +106,8 @@ final class Download {
         if (download.isAlive(SILENCE_MAX)) {
             listener.alive();
         }
-        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, resources.blocking())
+        // A heartbeat never blocks, so it runs on the timer's thread.
+        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(this::heartbeat);
     }
 }

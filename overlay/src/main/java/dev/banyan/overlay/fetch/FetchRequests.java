@@ -67,7 +67,7 @@ public final class FetchRequests {
     }
 
     /**
-     * Runs a task on a download thread; it fails with an {@link OverlayException}.
+     * Runs a task on a client thread. The result fails with an {@link OverlayException}.
      *
      * @throws OverlayException if the node has no cache
      */
@@ -86,7 +86,7 @@ public final class FetchRequests {
                     },
                     resources.blocking());
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new OverlayException(GroupContext.STOPPED, e));
+            return CompletableFuture.failedFuture(new OverlayException(String.valueOf(e.getMessage()), e));
         }
     }
 
@@ -94,7 +94,7 @@ public final class FetchRequests {
         return resources
                 .store()
                 .orElseThrow(() -> new OverlayException(
-                        "this node has no cache: set banyan.origin.directory or banyan.state-directory"));
+                        "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class FetchRequests {
         return cachedOr(key, lookup -> {
             Optional<String> noRoom =
                     content.bytes() > (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX
-                            ? Optional.of("it is larger than a transfer can be")
+                            ? Optional.of("it exceeds the maximum size of a transfer")
                             : reserve(key, content.request().name(), content.bytes());
             if (noRoom.isPresent()) {
                 throw new SharedCopy.Failure(noRoom.get(), Fallback.BYPASS, new NotSharedException(noRoom.get()));

@@ -7,19 +7,23 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.fetch.origin.Retries;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** A node's HTTP client, cache and download threads. The client is created on first use. Any thread. */
 public final class FetchResources implements AutoCloseable {
+    /** A client occupies a thread while its request is checked at the origin, and while it waits for or reads a block. */
+    private static final int CLIENT_THREADS_MAX = 1024;
+
+    /** A group runs at most 256 downloads; the rest is for cache work and for downloads that are being abandoned. */
+    private static final int DOWNLOAD_THREADS_MAX = 512;
+
     private final OriginSettings settings;
-    private final ExecutorService blocking;
+    private final FetchPool blocking;
+    private final FetchPool downloads;
     private final ServedBytes given = new ServedBytes();
     private final Optional<ContentCache> store;
     private final CompletableFuture<Void> migration;
@@ -30,12 +34,12 @@ public final class FetchResources implements AutoCloseable {
     public FetchResources(OriginSettings settings, String name) {
         this.settings = settings;
         this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));
-        // One thread for each download and each reading client, which have bounds of their own.
-        this.blocking = Executors.newCachedThreadPool(new DefaultThreadFactory("banyan-" + name + "-fetch", true));
+        this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
+        this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
         this.wiring = new FetchWiring(this::origin, blocking, given, System::nanoTime, Retries::pause);
         this.migration = store.filter(cache -> cache.directory().toFile().isDirectory())
                 .map(cache -> CompletableFuture.runAsync(
-                        () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), blocking))
+                        () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloads))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -44,9 +48,14 @@ public final class FetchResources implements AutoCloseable {
         return given;
     }
 
-    /** Runs tasks that wait for an origin or a disk. */
+    /** Runs the blocking work of clients: requests to origins, and reads. Rejects a task if all its threads are busy. */
     public Executor blocking() {
         return blocking;
+    }
+
+    /** Runs downloads and cache work. It is separate, so that clients cannot exhaust the threads of the downloads that they wait for. */
+    FetchPool downloads() {
+        return downloads;
     }
 
     /** The HTTP client. */
@@ -90,7 +99,8 @@ public final class FetchResources implements AutoCloseable {
     /** Ends all downloads. */
     @Override
     public synchronized void close() {
-        blocking.shutdownNow();
+        blocking.close();
+        downloads.close();
         if (origin != null) {
             origin.close();
         }

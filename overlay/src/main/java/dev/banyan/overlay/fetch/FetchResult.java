@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
@@ -40,7 +41,7 @@ public final class FetchResult implements FetchedContent {
 
     private static final int REJOINS_MAX = 2;
 
-    /** Finds the content in the cache, or has the group bring it there. Blocking. */
+    /** Finds the content in the cache, or requests it from the group. Blocking. */
     @FunctionalInterface
     public interface Sharing {
         SharedCopy join() throws SharedCopy.Failure;
@@ -132,7 +133,7 @@ public final class FetchResult implements FetchedContent {
 
     private void hold(InputStream body) {
         unread.set(body);
-        CompletableFuture.delayedExecutor(UNREAD_MAX.toMillis(), TimeUnit.MILLISECONDS, wiring.blocking())
+        CompletableFuture.delayedExecutor(UNREAD_MAX.toMillis(), TimeUnit.MILLISECONDS, this::cleanUp)
                 .execute(() -> Optional.ofNullable(unread.getAndSet(null)).ifPresent(Origin::close));
     }
 
@@ -313,7 +314,16 @@ public final class FetchResult implements FetchedContent {
                             reader.close();
                             return Done.getInstance();
                         },
-                        wiring.blocking()));
+                        this::cleanUp));
+    }
+
+    /** A response or a file must be closed even if the pool is full. */
+    private void cleanUp(Runnable task) {
+        try {
+            wiring.blocking().execute(task);
+        } catch (RejectedExecutionException e) {
+            task.run();
+        }
     }
 
     private static Optional<ByteString> nextPart(ContentReader reader) {

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,7 +171,7 @@ public final class Fetches implements FetchHandler {
     public void lookUp(String key) {
         resources
                 .store()
-                .ifPresent(store -> resources.blocking().execute(() -> {
+                .ifPresent(store -> resources.downloads().offer(() -> {
                     if (store.has(key)) {
                         later(() -> core.foundInCache(key));
                     }
@@ -203,9 +204,9 @@ public final class Fetches implements FetchHandler {
         }
         FetchCore.Role role = core.role(header);
         if (role == FetchCore.Role.PASS_ON) {
-            String reason = whyNotStored(header).orElse("it is not cached here");
+            String reason = whyNotStored(header).orElse("this node does not cache it");
             LOG.warn(
-                    "{} from {} is not cached here: {}",
+                    "not caching {} from {}: {}",
                     header.fileName(),
                     header.source().name(),
                     reason);
@@ -229,7 +230,7 @@ public final class Fetches implements FetchHandler {
         }
         return store().space().accepts(header.fileBytes())
                 ? Optional.empty()
-                : Optional.of("it has " + header.fileBytes() + " bytes, more than banyan.origin.limit");
+                : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit");
     }
 
     @Override
@@ -278,10 +279,14 @@ public final class Fetches implements FetchHandler {
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         PendingFetch pending = add(key, header.fileName(), header.fileBytes());
-        pending.room = CompletableFuture.runAsync(
-                () -> requests.reserve(key, pending.name, header.fileBytes())
-                        .ifPresent(reason -> LOG.warn("{} is received although {}", pending.name, reason)),
-                resources.blocking());
+        try {
+            pending.room = CompletableFuture.runAsync(
+                    () -> requests.reserve(key, pending.name, header.fileBytes())
+                            .ifPresent(reason -> LOG.warn("receiving {} although {}", pending.name, reason)),
+                    resources.downloads());
+        } catch (RejectedExecutionException e) {
+            LOG.warn("receiving {} without reserving room in the cache: {}", pending.name, e.getMessage());
+        }
         return pending;
     }
 
@@ -333,7 +338,7 @@ public final class Fetches implements FetchHandler {
         apply(effects, null);
     }
 
-    /** Calls to the directory come last, because it can answer at once with the core's next input. */
+    /** Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
         EffectRunner runner = new EffectRunner(cause);
         effects.forEach(effect -> effect.accept(runner));
@@ -427,7 +432,7 @@ public final class Fetches implements FetchHandler {
 
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
-            resources.store().ifPresent(store -> resources.blocking().execute(() -> serve(store, effect)));
+            resources.store().ifPresent(store -> resources.downloads().offer(() -> serve(store, effect)));
         }
 
         @Override

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Brings content from outside the group to members before anybody asks for it there. */
+/** Sends downloaded content to members before their clients request it. */
 public final class Preloads {
     private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
     /** A damaged copy is evicted and downloaded again, once. */
@@ -39,7 +39,7 @@ public final class Preloads {
     private final GroupContext group;
     private final Announcer announcer;
     private final FetchResources resources;
-    /** What this node brings to other members now, by key; any thread. */
+    /** This node's running preloads, by cache key; any thread. */
     private final Map<String, Transfer> running = new ConcurrentHashMap<>();
 
     Preloads(Fetches fetches, TransferWiring wiring, Announcer announcer, FetchResources resources) {
@@ -51,16 +51,15 @@ public final class Preloads {
     }
 
     /**
-     * Brings content to members: while this node fetches it, or once it is here, if another member fetches it. Any thread.
+     * Sends content to members: during the download if this node downloads it, otherwise once it is in the cache. Any thread.
      *
-     * @param recipients who is to have it
-     * @param limit what each member sends of it, bits per second; 0 for no limit
-     * @return completes when it is on its way to them
+     * @param limit the rate at which each member may send it, in bits per second; 0 for no limit
+     * @return completes when the transfer has started
      */
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
         PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
         var unused = fetches.requests()
-                .submit(() -> options.onlyFromGroup() && options.digest().isPresent()
+                .submit(() -> (options.onlyFromGroup() && options.digest().isPresent())
                         ? prepare(
                                 options.digest().get(),
                                 options.digest().get(),
@@ -131,13 +130,13 @@ public final class Preloads {
         }
     }
 
-    /** Two transfers of one content would take each other's place: members that only the first one names would not get it. */
+    /** Waits for an earlier preload of the content: a second transfer would supersede it, and its recipients would not get the content. */
     private void afterOthers(String key, Runnable next) {
         Transfer before = running.get(key);
         if (before == null || before.completion().toCompletableFuture().isDone()) {
             next.run();
         } else {
-            before.completion().whenCompleteAsync((result, failure) -> afterOthers(key, next), resources.blocking());
+            before.completion().whenComplete((result, failure) -> afterOthers(key, next));
         }
     }
 
@@ -154,11 +153,11 @@ public final class Preloads {
     }
 
     /**
-     * Begins the transfer. On the group's event loop.
+     * Starts the transfer. On the group's event loop.
      *
-     * @param file null for one that this node still fetches
+     * @param file null if this node is still downloading the content
      */
-    public void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
+    void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         String key = header.origin().orElseThrow().key();
         running.put(key, transfer);
