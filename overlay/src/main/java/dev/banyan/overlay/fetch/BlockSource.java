@@ -11,6 +11,7 @@ interface BlockSource extends AutoCloseable {
      * @param digest its SHA-256
      * @param copy equal for blocks of the same file or response
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared as a whole.
     record Unproven(byte[] digest, Object copy) {}
 
     /** The block size that is cheapest to read. May wait for the first data. */

@@ -6,7 +6,7 @@ import dev.banyan.overlay.fetch.origin.OriginContent;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the node holds for content that its {@link dev.banyan.overlay.fetch.core.FetchCore} tracks. On the group's event loop. */
+/** The shell's state for content that {@link dev.banyan.overlay.fetch.core.FetchCore} tracks. On the group's event loop. */
 final class PendingFetch {
     final String name;
     /** Any thread. */

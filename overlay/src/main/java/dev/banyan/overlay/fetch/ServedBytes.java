@@ -3,7 +3,7 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.FetchedContent.From;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what clients of this node got of fetched content, by where the node had it from. Any thread. */
+/** Counts the downloaded bytes that this node has served to its clients, by where it got them. Any thread. */
 public final class ServedBytes {
     private final LongAdder store = new LongAdder();
     private final LongAdder group = new LongAdder();
@@ -11,7 +11,6 @@ public final class ServedBytes {
 
     public ServedBytes() {}
 
-    /** A client got so much. */
     public void add(From from, long bytes) {
         switch (from) {
             case STORE -> store.add(bytes);
@@ -20,17 +19,17 @@ public final class ServedBytes {
         }
     }
 
-    /** Of content that was here. */
+    /** Bytes that were already in the cache. */
     public long fromStore() {
         return store.sum();
     }
 
-    /** Of content that other members had or fetched. */
+    /** Bytes that were received from other members. */
     public long fromGroup() {
         return group.sum();
     }
 
-    /** Of content that this node fetched. */
+    /** Bytes that this node downloaded from their origin. */
     public long fromOrigin() {
         return origin.sum();
     }

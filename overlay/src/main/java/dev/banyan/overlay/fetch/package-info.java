@@ -1,6 +1,8 @@
 /**
- * What comes from servers outside the group: asks them over HTTP, names what they have, and keeps it on disk. In: requests of clients of
- * this node. Out: bytes and reasons. Must not be here: who in the group fetches what, trees, links.
+ * Downloads through the group, which acts as a pull-through cache: serves clients from the cache, from a transfer or from the origin.
+ *
+ * <p>In: requests of clients, and the transfers that carry downloaded content. Out: verified bytes, and calls to the transfer coordinator. Must not
+ * be here: the rules, which are in {@code core}; HTTP, which is in {@code origin}; the layout on disk, which is in {@code cache}.
  */
 @org.jspecify.annotations.NullMarked
 package dev.banyan.overlay.fetch;

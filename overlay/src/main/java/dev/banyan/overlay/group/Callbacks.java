@@ -8,15 +8,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Completes the stages that applications wait for, on threads that all nodes of this JVM share and none needs for itself: what depends on
- * a stage may do anything there, close the node too. Topics have threads of their own, since they complete far more stages.
+ * Completes the stages that applications wait for, on threads that all nodes of a JVM share and that no node depends on. A callback may
+ * therefore block, or even close the node. Topics have their own threads, since they complete far more stages.
  */
 public final class Callbacks {
     private static final int IDLE_SECONDS = 1;
 
     /**
-     * Another thread whenever all are busy, for a callback may wait for another one or for a disk: as many as the application has callbacks
-     * that have not returned. The JVM does not end before they have.
+     * Starts a thread whenever all are busy, because a callback may wait for another one; so the application's running callbacks bound
+     * its size. Its threads keep the JVM alive.
      */
     public static final Executor POOL = new ThreadPoolExecutor(
             0,
@@ -28,7 +28,7 @@ public final class Callbacks {
 
     private Callbacks() {}
 
-    /** A stage that ends as {@code known} does, a moment later and on a thread for callbacks. */
+    /** Returns a stage that completes like {@code known}, on a callback thread. */
     public static <T> CompletionStage<T> handOver(CompletionStage<T> known) {
         return known.whenCompleteAsync((value, failure) -> {}, POOL)
                 .toCompletableFuture()

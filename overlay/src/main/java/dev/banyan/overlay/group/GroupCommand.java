@@ -25,7 +25,7 @@ sealed interface GroupCommand {
     /** See {@link GroupContext#enqueue}. */
     record Run(Runnable command) implements GroupCommand {}
 
-    /** @param nodeStops whether the node is stopping, so that partial copies stay on disk for its next start */
+    /** Leaves the group. If the node is stopping, partial copies stay on disk for its next start. */
     record Leave(boolean nodeStops) implements GroupCommand {}
 
     /** The node's ActorSystem is about to be replaced: the actor stops, and the session continues. */

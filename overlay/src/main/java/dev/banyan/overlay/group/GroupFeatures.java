@@ -8,7 +8,7 @@ public interface GroupFeatures {
     /** Creates the features of each session. */
     @FunctionalInterface
     interface Factory<F extends GroupFeatures> {
-        /** @param group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used before this returns */
+        /** Creates them. The group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used yet. */
         F create(GroupContext group, StateLinks links);
     }
 

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 /** How messages about the tree and about transfers look on a tree link. For the event loop of the group. */
 final class TreeFrames {
     /** A frame on a tree link. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared; a wrapper would only add an allocation.
     record Encoded(int type, byte[] payload) {}
 
     /** Frame type of a tree message. */
@@ -74,8 +75,8 @@ final class TreeFrames {
             return Optional.of(encoded);
         }
         LOG.error(
-                "{} in group {} is not sent: it has {} bytes, at most {} are allowed; raise"
-                        + " banyan.link.control-frame-limit at all nodes",
+                "cannot send {} in group {}: its {} bytes exceed the limit of {}; raise"
+                        + " banyan.link.control-frame-limit on all nodes",
                 message.getClass().getSimpleName(),
                 group,
                 encoded.payload().length,

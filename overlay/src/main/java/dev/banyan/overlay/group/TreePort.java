@@ -82,7 +82,7 @@ final class TreePort implements LinkListener {
 
     /** Ends as if this process had died; no event follows. */
     void abort() {
-        closeReason = "this life of the node is over";
+        closeReason = "this incarnation of the node has ended";
         waiting.clear();
         if (link != null) {
             link.abort();

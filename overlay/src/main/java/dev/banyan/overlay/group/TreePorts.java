@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The tree links of one group at one node, under the numbers that its core gives them. On the group's event loop only. */
+/** The tree links of one session, by the numbers that its core assigns. On the group's event loop only. */
 final class TreePorts {
     private final String name;
     private final GroupLoop<?> group;
@@ -33,7 +33,7 @@ final class TreePorts {
     private final WideFrames wide = new WideFrames();
     private final Map<NodeId, OfferedLink> offers = new HashMap<>();
     private final TransferFeature transfers;
-    /** Links over which the neighbour has announced all that is on offer. */
+    /** Links over which the neighbour has announced all transfers that are on offer. */
     private final Set<Integer> caughtUp = new HashSet<>();
 
     TreePorts(String name, GroupLoop<?> group, LinkService service, TreeFrames frames, TransferFeature transfers) {
@@ -59,19 +59,19 @@ final class TreePorts {
     /** A peer has dialled a tree link. */
     void offered(OfferedLink offered, LinkKind.Tree kind) {
         if (group.isOver()) {
-            offered.refuse(LinkReason.NO_RESERVATION, "this node is not in the group at the moment", List.of());
+            offered.refuse(LinkReason.NO_RESERVATION, "this node is not currently a member of the group", List.of());
             return;
         }
         NodeId peer = offered.hello().from();
         OfferedLink older = offers.put(peer, offered);
         if (older != null) {
-            older.refuse(LinkReason.OTHER, "dialled again", List.of());
+            older.refuse(LinkReason.OTHER, "superseded by a newer link", List.of());
         }
         Optional<TreeMessage> request = read(kind.request());
         group.tell((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
     }
 
-    /** What cannot be read counts for nothing: who asks so has no reservation, is refused, and asks again over the control channel. */
+    /** An unreadable request is ignored: the peer has no reservation, is refused, and repeats it over the control channel. */
     private Optional<TreeMessage> read(String request) {
         if (request.isEmpty()) {
             return Optional.empty();
@@ -88,7 +88,7 @@ final class TreePorts {
         try {
             address = DataAddress.parse(dataAddress);
         } catch (IllegalArgumentException e) {
-            String cause = to + " names a data address that is " + e.getMessage();
+            String cause = to + " advertises an invalid data address: " + e.getMessage();
             group.tell((core, now) -> core.linkClosed(now, number, cause, false));
             return;
         }
@@ -104,7 +104,7 @@ final class TreePorts {
     void accept(int number, NodeId peer) {
         OfferedLink offer = offers.remove(peer);
         if (offer == null) {
-            group.tell((core, now) -> core.linkClosed(now, number, peer + " offers no link any more", false));
+            group.tell((core, now) -> core.linkClosed(now, number, peer + " has withdrawn its link", false));
             return;
         }
         TreePort port = new TreePort(this, number);
@@ -148,13 +148,13 @@ final class TreePorts {
         }
     }
 
-    /** Closes all links and refuses whoever waits for an answer; no event follows. */
+    /** Closes all links and refuses the pending offers; no event follows. */
     void closeAll(String reason) {
         List.copyOf(ports.keySet()).forEach(number -> close(number, reason));
         refuseAll(reason);
     }
 
-    /** As {@link #closeAll}, but neighbours see this life of the node die: they do not wait for it to come back. */
+    /** Like {@link #closeAll}, but neighbours see a crash of this incarnation and do not wait for it to reconnect. */
     void abortAll(String reason) {
         ports.values().forEach(TreePort::abort);
         ports.keySet().forEach(this::forget);
@@ -188,10 +188,10 @@ final class TreePorts {
     }
 
     /**
-     * Takes a frame, which is no longer the link's.
+     * Processes the payload of a frame.
      *
-     * @return whether this version knows what it is
-     * @throws IOException if it breaks a rule
+     * @return whether this version knows the type of the message
+     * @throws IOException if it is malformed
      */
     boolean received(int number, int type, byte[] bytes) throws IOException {
         try {

@@ -35,7 +35,8 @@ final class WideFrames {
      */
     boolean takes(byte[] payload) throws IOException {
         if (payload.length < Long.BYTES) {
-            throw new IOException("a message for others without a number: " + payload.length + " bytes");
+            throw new IOException(
+                    "a relayed message of " + payload.length + " bytes is too short to contain its number");
         }
         if (payload.length > BYTES_MAX || !passed.add(ByteBuffer.wrap(payload).getLong())) {
             return false;

@@ -1,8 +1,8 @@
 /**
- * One group at one node: hosts its {@link dev.banyan.overlay.group.core.GroupCore} on the event loop of its tree links.
+ * One group on one node: its lifecycle, its event loop and its tree links, around a {@link dev.banyan.overlay.group.core.GroupCore}.
  *
- * <p>Flows in: frames and ends of links, mail and candidates of the tree builder, wishes of the API, news of transfers. Flows out: frames,
- * mail, orders to transfers, events and results. Must not be here: rules of the protocol, which are in the core.
+ * <p>Features call the group through {@link dev.banyan.overlay.group.GroupContext} and are called through
+ * {@link dev.banyan.overlay.group.GroupFeatures}. Must not be here: protocol rules, which are in the core, and the logic of a feature.
  */
 @NullMarked
 package dev.banyan.overlay.group;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The members that questions and messages may be for. Any thread.
+ * Resolves the recipients of queries and messages. Any thread.
  *
  * @param self the name of this member
- * @param members the names of all members that this one knows now
+ * @param members the names of all known members
  */
 record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements Addressees {
     @Override
@@ -21,7 +21,7 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
         Collection<String> known = members.get();
         for (String name : namesAndLabels) {
             if (name.indexOf('=') < 0 && !known.contains(name)) {
-                throw new OverlayException("no member is called " + name + "; 'banyan members' prints who there is");
+                throw new OverlayException("no member is called " + name + "; 'banyan members' lists the members");
             }
         }
         return labels.named(namesAndLabels);

@@ -285,7 +285,7 @@ public final class GroupMember implements Group {
         return Callbacks.handOver(fetches().requests().cached(key));
     }
 
-    /** @param started called on the stream's thread when the transfer has started, possibly before the end of the input */
+    /** Sends piped input, and calls {@code started} on the stream's thread when the transfer starts, possibly before the input ends. */
     public CompletionStage<Transfer> send(
             String fileName, Source<ByteString, ?> content, SendOptions options, Consumer<Transfer> started) {
         return Callbacks.handOver(

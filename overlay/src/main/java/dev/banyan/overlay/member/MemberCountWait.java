@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
-/** Waits until a group has as many members as somebody wants. Asks for their number time and again, one question at a time. */
+/** Waits until a group has a minimum number of members, by polling with one query at a time. */
 final class MemberCountWait {
     private static final Duration ASK_EVERY = Duration.ofMillis(500);
 
@@ -24,9 +24,9 @@ final class MemberCountWait {
     private volatile int present;
 
     /**
-     * Asks nobody yet.
+     * Creates a wait that has not started.
      *
-     * @param members how many there are now; may fail, as when the one who knows has gone
+     * @param members queries the current number; may fail, for example while the root is being replaced
      * @param left whether this node has left the group
      */
     MemberCountWait(String group, int wanted, Supplier<CompletionStage<Integer>> members, BooleanSupplier left) {
@@ -36,15 +36,16 @@ final class MemberCountWait {
         this.left = left;
     }
 
-    /** @return fails with an {@link OverlayException} if there are not enough within that time. Call once. */
+    /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
     CompletableFuture<Done> await(Duration atMost) {
         ask();
         return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
-            throw new OverlayException("group " + group + " has " + present + " of the " + wanted
-                    + " members that are awaited, "
-                    + (left.getAsBoolean()
-                            ? "and this node has left it; join it again"
-                            : "after " + Durations.text(atMost) + "; whoever is in no cluster says why in its log"));
+            String found = "group " + group + " has " + present + " of " + wanted + " members";
+            throw new OverlayException(
+                    left.getAsBoolean()
+                            ? found + ", and this node has left it; join it again"
+                            : "timed out after " + Durations.text(atMost) + ": " + found
+                                    + "; check the logs of the missing nodes");
         });
     }
 

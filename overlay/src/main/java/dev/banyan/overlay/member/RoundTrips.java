@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * How far the members of a group are from this node: as it has measured, else as their coordinates predict. It asks for those when somebody
- * wants to know, so that they cost nothing meanwhile. Any thread.
+ * The round-trip times from this node to the members of a group: measured where possible, otherwise predicted from network coordinates,
+ * which are queried on demand. Any thread.
  */
 final class RoundTrips {
     private static final String TOPIC = QuestionDesk.RESERVED + "coordinate";
@@ -39,7 +39,7 @@ final class RoundTrips {
     }
 
     /**
-     * By the names of the members; without this node and those of which it cannot tell.
+     * The times by member name, omitting this node and members without a measurement or coordinate.
      *
      * @return fails with an {@link OverlayException} if this node has left the group
      */

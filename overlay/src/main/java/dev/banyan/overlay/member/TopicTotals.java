@@ -2,11 +2,11 @@ package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.TopicStats;
 
-/** Counts of topics that go on after a fault. */
+/** Carries the counters of topics over from one session to the next. */
 final class TopicTotals {
     private TopicTotals() {}
 
-    /** What the topics take now, with what was counted of them before and since. */
+    /** The gauges of the current session, with the counters of both. */
     static TopicStats sum(TopicStats former, TopicStats now) {
         return new TopicStats(
                 now.topics(),

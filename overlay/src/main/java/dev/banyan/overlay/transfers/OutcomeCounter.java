@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Counts how transfers ended at one node. Used under the lock of its owner. */
+/** Counts the outcomes of transfers on one node. Guarded by its owner's lock. */
 public final class OutcomeCounter {
     private final Map<Outcome, Long> sent = zeros();
     private final Map<Outcome, Long> received = zeros();
@@ -13,10 +13,10 @@ public final class OutcomeCounter {
     OutcomeCounter() {}
 
     /**
-     * How often each end came; 0 where it never did.
+     * The number of transfers with each outcome, including zeros.
      *
-     * @param sent of files that this node sent
-     * @param received of files that others sent
+     * @param sent transfers whose source is this node
+     * @param received all others
      */
     public record Counts(Map<Outcome, Long> sent, Map<Outcome, Long> received) {
         public Counts {

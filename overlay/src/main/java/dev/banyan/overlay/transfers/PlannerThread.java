@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes plans for all nodes of this JVM on one thread, which ends when there is nothing to plan. */
+/** Computes stripe plans for all nodes of this JVM on one thread, which exits when idle. */
 final class PlannerThread {
     private static final int IDLE_SECONDS = 1;
     private static final ExecutorService THREAD = thread();
 
     private PlannerThread() {}
 
-    /** What waits is bounded by the transfers that run here: each has one plan made at a time. */
+    /** The number of running transfers bounds the queue: each has at most one job at a time. */
     private static ExecutorService thread() {
         ThreadPoolExecutor thread = new ThreadPoolExecutor(
                 1,
@@ -28,7 +28,7 @@ final class PlannerThread {
         return thread;
     }
 
-    /** @param done is called on the thread that made the plan, with the fault if it failed */
+    /** Runs a job, and then calls {@code done} on the same thread with its exception, or null. */
     static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
         THREAD.execute(() -> {
             RuntimeException fault = null;

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** What a source knows of its receivers, as the API tells it. */
+/** Converts a source's knowledge of its recipients to the types of the API. */
 final class RecipientResults {
-    private static final String ABSENT = "it is not in the group";
+    private static final String ABSENT = "not a member of the group";
 
     private RecipientResults() {}
 
@@ -25,7 +25,7 @@ final class RecipientResults {
         return entry.state() instanceof MemberState.Receiving receiving ? receiving.verifiedBytes() : 0;
     }
 
-    /** How far they are, all together. */
+    /** The combined progress of all recipients. */
     static TransferProgress progress(long fileBytes, TransferOutcome outcome, long bytesSent) {
         long bytes = fileBytes * outcome.verifiedCount();
         int failed = outcome.absent().size();
@@ -47,7 +47,6 @@ final class RecipientResults {
                 new TransferProgress.Hooks(running, worked, hooks.size() - running - worked));
     }
 
-    /** How a hook stands. */
     static HookResult told(HookRun run) {
         HookResult.State state = run.worked()
                 ? HookResult.State.WORKED
@@ -61,9 +60,9 @@ final class RecipientResults {
     }
 
     /**
-     * What became of each, by name.
+     * The result of each recipient, ordered by name.
      *
-     * @param end why the transfer is over, for those that were still at it
+     * @param end why the transfer ended, for recipients that had not finished
      */
     static List<MemberResult> results(TransferOutcome outcome, String end) {
         List<MemberResult> results = new ArrayList<>();
@@ -83,23 +82,24 @@ final class RecipientResults {
     }
 
     /**
-     * How far each is, by name.
+     * The status of each recipient, ordered by name.
      *
-     * @param over whether the transfer has ended, so that nobody is at it any more
-     * @param end why, if so
+     * @param over whether the transfer has ended
+     * @param end why it ended
      */
     static List<RecipientStatus> stands(long fileBytes, TransferOutcome outcome, boolean over, String end) {
-        List<RecipientStatus> stands = new ArrayList<>();
+        List<RecipientStatus> statuses = new ArrayList<>();
         outcome.verified()
-                .forEach(node -> stands.add(new RecipientStatus(
+                .forEach(node -> statuses.add(new RecipientStatus(
                         node.name(), RecipientStatus.State.VERIFIED, fileBytes, "", hook(outcome, node))));
-        outcome.unverified().forEach(entry -> stands.add(stand(entry, over, end)));
-        outcome.absent().forEach(name -> stands.add(new RecipientStatus(name, RecipientStatus.State.GONE, 0, ABSENT)));
-        stands.sort(Comparator.comparing(RecipientStatus::member));
-        return stands;
+        outcome.unverified().forEach(entry -> statuses.add(status(entry, over, end)));
+        outcome.absent()
+                .forEach(name -> statuses.add(new RecipientStatus(name, RecipientStatus.State.GONE, 0, ABSENT)));
+        statuses.sort(Comparator.comparing(RecipientStatus::member));
+        return statuses;
     }
 
-    private static RecipientStatus stand(ResultEntry entry, boolean over, String end) {
+    private static RecipientStatus status(ResultEntry entry, boolean over, String end) {
         if (over || entry.state().isFinal()) {
             MemberResult result = entry.state().accept(new Result(entry, end));
             return new RecipientStatus(
@@ -117,7 +117,7 @@ final class RecipientResults {
                 "");
     }
 
-    /** The result of a transfer that is over at one that did not have the file before, or had. */
+    /** A recipient's result in a transfer that has ended. */
     private record Result(ResultEntry entry, String end) implements MemberState.Visitor<MemberResult> {
         private MemberResult as(MemberResult.Outcome outcome, String detail) {
             return new MemberResult(entry.node().name(), outcome, detail);
@@ -125,7 +125,7 @@ final class RecipientResults {
 
         @Override
         public MemberResult waiting(MemberState.Waiting state) {
-            return as(MemberResult.Outcome.CANCELLED, "the transfer ended before it had begun there: " + end);
+            return as(MemberResult.Outcome.CANCELLED, "the transfer ended before it started on this member: " + end);
         }
 
         @Override
@@ -147,12 +147,12 @@ final class RecipientResults {
 
         @Override
         public MemberResult gone(MemberState.Gone state) {
-            return as(MemberResult.Outcome.GONE, "it died or was cut off");
+            return as(MemberResult.Outcome.GONE, "crashed or became unreachable");
         }
 
         @Override
         public MemberResult left(MemberState.Left state) {
-            return as(MemberResult.Outcome.LEFT, "it left the group");
+            return as(MemberResult.Outcome.LEFT, "left the group");
         }
     }
 }

@@ -4,24 +4,22 @@ import dev.banyan.overlay.HookResult;
 import java.util.Optional;
 
 /**
- * How far one receiver is with a transfer, as the source knows.
+ * The progress of one recipient of a transfer, as known to the source.
  *
- * @param member its name
- * @param state what it is doing with the file, or what became of that
- * @param verifiedBytes bytes that it has, verified, as far as that is known
- * @param detail why it does not get the file; empty if it has it or may still get it
- * @param hook what became of its hook; empty if it runs none for the file
+ * @param verifiedBytes as last reported
+ * @param detail why the recipient did not get the file; empty if it has it or may still get it
+ * @param hook the result of its hook; empty if it runs none for the file
  */
 public record RecipientStatus(
         String member, State state, long verifiedBytes, String detail, Optional<HookResult> hook) {
-    /** Of one that runs no hook. */
+    /** A recipient without a hook. */
     RecipientStatus(String member, State state, long verifiedBytes, String detail) {
         this(member, state, verifiedBytes, detail, Optional.empty());
     }
 
-    /** What a receiver can be doing with a file, and how that can end. */
+    /** The state of a recipient. */
     public enum State {
-        /** It has said nothing of the transfer yet. */
+        /** It has not reported on the transfer yet. */
         WAITING,
         /** It has a part of the file. */
         RECEIVING,
@@ -29,11 +27,11 @@ public record RecipientStatus(
         VERIFIED,
         /** It could not store the file. */
         FAILED,
-        /** It died or was cut off before it had the file. */
+        /** It crashed or became unreachable before it had the file. */
         GONE,
         /** It left the group before it had the file. */
         LEFT,
-        /** The transfer was ended before it had the file. */
+        /** The transfer was cancelled before it had the file. */
         CANCELLED
     }
 }

@@ -24,11 +24,11 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what applications send as streams. Each is written to a file, so that members can take again what they have missed, and leaves as soon as
- * there is a chunk of it. What has ended before is sent like any file. The file has no name, so nothing is left of it however this process ends.
+ * Buffers piped input in a file, so that members can request chunks again. The transfer starts with the first complete chunk; shorter
+ * input is sent as an ordinary file. The file is unlinked, so it disappears however the process ends.
  */
 final class Spool {
-    /** So much must have come before anything leaves. Smaller chunks would serve slower streams, and cost more on long ones. */
+    /** The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input. */
     private static final int CHUNK_BYTES = 256 * 1024;
 
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
@@ -37,12 +37,12 @@ final class Spool {
     private final long bytesMax;
     private final int chunkBytes;
 
-    /** Begins transfers; on the thread of the stream. */
+    /** Starts transfers; called on the stream's thread. */
     interface Sender {
-        /** A chunk is there, and the end is not known. */
+        /** The first chunk is complete, and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
 
-        /** All of it is there. */
+        /** The input has ended within the first chunk. */
         OutgoingTransfer begin(SourceFile whole);
     }
 
@@ -53,22 +53,22 @@ final class Spool {
         this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
     }
 
-    /** Most bytes of a stream. */
+    /** The maximum length of the input. */
     long bytesMax() {
         return bytesMax;
     }
 
-    /** Size of the chunks in which a stream leaves. */
+    /** The chunk size of piped transfers. */
     int chunkBytes() {
         return chunkBytes;
     }
 
     /**
-     * Takes all of the content, as fast as the disk.
+     * Consumes the input as fast as the disk allows.
      *
      * @param name for messages
      * @param system runs the stream
-     * @return completes when all of it has come; fails with an {@link OverlayException} that says why it has not
+     * @return completes at the end of the input, or fails with an {@link OverlayException}
      */
     CompletionStage<OutgoingTransfer> take(
             String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
@@ -92,10 +92,10 @@ final class Spool {
     }
 
     /**
-     * An empty file that nobody else can read.
+     * Creates an empty file that only this user can read.
      *
-     * @param name of what is sent, for messages
-     * @throws OverlayException if there can be none
+     * @param name of the transfer, for messages
+     * @throws OverlayException if it cannot be created
      */
     FileChannel file(String name) {
         try {
@@ -105,7 +105,7 @@ final class Spool {
             return FileChannel.open(
                     path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
-            throw cannot(name, "no file can be created for it (banyan.bulk.spool.directory): " + e, e);
+            throw cannot(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
         }
     }
 
@@ -162,10 +162,10 @@ final class Spool {
         }
 
         private OverlayException endedBefore(OutgoingTransfer begun, @Nullable Throwable failure) {
-            return cannot(name, "its transfer has ended before the stream: " + begun.endReason(), failure);
+            return cannot(name, "the transfer ended before the end of the input: " + begun.endReason(), failure);
         }
 
-        /** @return fails with what the sender is to know */
+        /** Returns a stage that fails with the exception for the sender. */
         CompletionStage<OutgoingTransfer> fail(Throwable failure) {
             OutgoingTransfer begun = transfer;
             String reason = reason(failure);
@@ -179,7 +179,7 @@ final class Spool {
             if (transferRan) {
                 return CompletableFuture.failedStage(cannot(name, reason, failure));
             }
-            // A transfer closes its file a moment before it says why it has ended.
+            // A transfer closes its file shortly before it reports why it has ended.
             return begun.completion().handle((result, ended) -> {
                 throw endedBefore(begun, failure);
             });
@@ -197,11 +197,11 @@ final class Spool {
     private String reason(Throwable failure) {
         Throwable root = ClassUtil.getRootCause(failure);
         if (!(root instanceof StreamLimitReachedException)) {
-            return "its stream failed: " + (root instanceof OverlayException ? root.getMessage() : root);
+            return "the input failed: " + (root instanceof OverlayException ? root.getMessage() : root);
         }
         return bytesMax == settings.bytesMax()
-                ? "it is longer than " + bytesMax + " bytes (banyan.bulk.spool.limit)"
-                : "it is longer than " + bytesMax + " bytes, the most that a transfer can have: split it";
+                ? "the input exceeds " + bytesMax + " bytes (banyan.bulk.spool.limit)"
+                : "the input exceeds " + bytesMax + " bytes, the maximum size of a transfer; split it";
     }
 
     private static OverlayException cannot(String name, String why, @Nullable Throwable cause) {

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where content that has no file lies while it is sent, {@code banyan.bulk.spool}.
+ * Where piped input is buffered while it is sent, {@code banyan.bulk.spool}.
  *
- * @param directory empty for the one that the JVM has for temporary files
- * @param bytesMax most of one transfer
+ * @param directory empty for the temporary directory of the JVM
+ * @param bytesMax the maximum size of one transfer
  */
 public record SpoolSettings(Optional<Path> directory, long bytesMax) {
     /** Reads the section {@code banyan.bulk.spool}. */

@@ -9,16 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Watches whether the transfers under way at one node advance, and adds up what they brought. Used under the lock of its owner. */
+/** Tracks whether the running transfers of one node make progress, and sums their counters. Guarded by its owner's lock. */
 public final class TransferActivity {
     /**
-     * How things stand.
+     * A snapshot.
      *
-     * @param idle longest time for which a transfer under way has brought nothing new, here or, at its source, to any receiver; zero if none
-     *     is under way
-     * @param receivedBytes payload that came over links since this node joined the group, duplicates included
-     * @param duplicateBytes of these, what was here already
-     * @param rejectedChunks chunks that came with a wrong digest
+     * @param idle the longest time for which a running transfer has made no progress, on this node or, for a source, on any recipient;
+     *     zero if none is running
+     * @param receivedBytes payload received since this node joined the group, including duplicates
+     * @param duplicateBytes received payload that this node already had
+     * @param rejectedChunks chunks that arrived with a wrong digest
      */
     public record Metrics(Duration idle, long receivedBytes, long duplicateBytes, long rejectedChunks) {}
 
@@ -35,17 +35,16 @@ public final class TransferActivity {
         this.nanoClock = nanoClock;
     }
 
-    /** A transfer is under way from now on. */
+    /** A transfer has started or made progress. */
     void begun(TransferId id) {
         advancedNanos.put(id, nanoClock.getAsLong());
     }
 
-    /** This node is the source of a transfer, and there is news of a receiver. */
+    /** A recipient has reported on a transfer of this node. */
     void heard(TransferId id) {
         advancedNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
     }
 
-    /** Something of a transfer has changed. */
     void changed(TransferEntry before, TransferEntry after) {
         TransferId id = after.header().id();
         if (after.state() != State.SENDING && after.state() != State.RECEIVING) {
@@ -60,7 +59,7 @@ public final class TransferActivity {
         rejectedChunks += growth(old.rejectedChunks(), now.rejectedChunks());
     }
 
-    /** What runs again after a fault counts from 0. */
+    /** A transfer that restarts after an internal error counts from 0 again. */
     private static long growth(long before, long after) {
         return after >= before ? after - before : after;
     }

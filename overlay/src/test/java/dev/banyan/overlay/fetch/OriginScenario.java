@@ -38,7 +38,8 @@ public final class OriginScenario {
         List<Path> cached(String name);
     }
 
-    /** @param breaksAfter the connection breaks after so many bytes of the body; negative if it does not */
+    /** The connection breaks after {@code breaksAfter} bytes of the body, unless that is negative. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Response(int status, Map<String, String> headers, byte[] body, int breaksAfter) {}
 
     private enum Validators {

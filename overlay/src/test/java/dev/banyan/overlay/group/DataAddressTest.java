@@ -14,9 +14,9 @@ class DataAddressTest {
     @Test
     void readsBothKindsOfAddresses() throws Exception {
         assertThat(DataAddress.parse("127.0.0.1:7361"))
-                .isEqualTo(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 7361));
+                .isEqualTo(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 7361));
         assertThat(DataAddress.parse("[::1]:7361"))
-                .isEqualTo(new InetSocketAddress(InetAddress.getByName("::1"), 7361));
+                .isEqualTo(new InetSocketAddress(InetAddress.getAllByName("::1")[0], 7361));
     }
 
     @Test

@@ -20,8 +20,8 @@ class ForeignProtocolTest {
             nodes.start("b", settings -> settings.with("banyan.tree.protocol", "narada"));
             Nodes.Party party = nodes.party("mixed");
 
-            awaitTold(party, "b", "a", "banyan.tree.protocol is narada here and nice at a");
-            awaitTold(party, "a", "b", "banyan.tree.protocol is nice here and narada at b");
+            awaitTold(party, "b", "a", "banyan.tree.protocol is narada on this node and nice on a");
+            awaitTold(party, "a", "b", "banyan.tree.protocol is nice on this node and narada on b");
         }
     }
 
@@ -32,6 +32,6 @@ class ForeignProtocolTest {
                         .map(OverlayEvent.TreeImpaired.class::cast)
                         .anyMatch(e -> e.member().equals(about)
                                 && e.detail().startsWith(detail)
-                                && e.detail().endsWith("set the same at all members")));
+                                && e.detail().endsWith("use the same protocol on all members")));
     }
 }

@@ -70,7 +70,7 @@ class GroupMembershipTest {
         join(group.awaitMembers(1, SOON));
         assertThatThrownBy(() -> join(group.awaitMembers(2, Duration.ofMillis(100))))
                 .hasCauseInstanceOf(OverlayException.class)
-                .hasMessageContaining("group lonely has 1 of the 2 members that are awaited, after 100 ms");
+                .hasMessageContaining("timed out after 100 ms: group lonely has 1 of 2 members");
     }
 
     @Test

@@ -209,7 +209,7 @@ class OverlayNodeTest {
         Transfer absent = party.at(chain.get(0))
                 .send(file, SendOptions.defaults().withReceivers(List.of("nobody", chain.get(2))));
         Map<String, MemberResult> results = Nodes.results(absent);
-        assertThat(results.get("nobody").detail()).isEqualTo("it is not in the group");
+        assertThat(results.get("nobody").detail()).isEqualTo("not a member of the group");
         assertThat(results.get(chain.get(2)).outcome()).isEqualTo(MemberResult.Outcome.VERIFIED);
     }
 
@@ -352,7 +352,7 @@ class OverlayNodeTest {
         assertThat(group.send("f", failing, SendOptions.defaults()))
                 .failsWithin(SOON)
                 .withThrowableThat()
-                .withMessageContaining("cannot send f: its stream failed")
+                .withMessageContaining("cannot send f: the input failed")
                 .withMessageContaining("no more");
         assertThat(group.send("f", endless, SendOptions.defaults()))
                 .failsWithin(SOON)

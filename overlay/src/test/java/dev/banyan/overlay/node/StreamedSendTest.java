@@ -137,7 +137,7 @@ class StreamedSendTest {
         assertThat(producer.sent)
                 .failsWithin(SOON)
                 .withThrowableThat()
-                .withMessageContaining("cannot send dump: its stream failed")
+                .withMessageContaining("cannot send dump: the input failed")
                 .withMessageContaining("the database has gone");
         for (String member : List.of("b", "c")) {
             await(member).until(() -> only(party.at(member)).state() == TransferStatus.State.ENDED);

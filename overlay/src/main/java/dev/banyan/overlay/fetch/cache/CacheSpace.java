@@ -99,7 +99,7 @@ public final class CacheSpace {
         }
         if (freed < overLimit) {
             return Optional.of("the cache has no room for " + bytes
-                    + " bytes beside the content in use; raise banyan.origin.limit");
+                    + " bytes in addition to the content in use; raise banyan.origin.limit");
         }
         if (freed < overDisk) {
             return Optional.of("the disk of " + store.directory() + " has no room for " + bytes

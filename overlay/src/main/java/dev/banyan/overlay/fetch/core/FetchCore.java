@@ -93,7 +93,7 @@ public final class FetchCore {
         if (entry == null
                 && entries.values().stream().filter(known -> !known.complete).count() >= INCOMPLETE_MAX) {
             return Optional.of(
-                    new Rejection("this node already downloads " + INCOMPLETE_MAX + " files", Fallback.BYPASS));
+                    new Rejection("this node is already downloading " + INCOMPLETE_MAX + " files", Fallback.BYPASS));
         }
         return rejections.of(request, nowNanos);
     }
@@ -111,7 +111,10 @@ public final class FetchCore {
         }
         if (request.mode() == FetchRequest.Mode.GROUP_ONLY) {
             tell((directory, now) -> directory.want(now, key, false));
-            awaitTransfer(entry, "no member has it, and it was not to be downloaded", nowNanos);
+            awaitTransfer(
+                    entry,
+                    "no member has it in its cache, and the request does not allow a download from the origin",
+                    nowNanos);
             return effects.take();
         }
         entry.origin = entry.origin == null ? request.origin() : entry.origin;
@@ -343,7 +346,7 @@ public final class FetchCore {
         } else if (wasDownload && !end.mayReturn()) {
             fail(key, end.reason(), Fallback.NONE);
         } else {
-            awaitTransfer(entry, "the member that had it has stopped: " + end.reason(), nowNanos);
+            awaitTransfer(entry, "the member that had cached it stopped sending: " + end.reason(), nowNanos);
         }
         return effects.take();
     }

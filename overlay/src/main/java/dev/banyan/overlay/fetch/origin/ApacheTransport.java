@@ -225,9 +225,9 @@ final class ApacheTransport implements HttpTransport {
                 status >= HttpStatus.SC_SERVER_ERROR ? Kind.UNREACHABLE : Kind.PERMANENT,
                 url + " cannot be downloaded: the proxy "
                         + route.proxy().map(HttpUrl::authority).orElse("")
-                        + " answers with status " + status
+                        + " responded with status " + status
                         + (status == HttpStatus.SC_PROXY_AUTHENTICATION_REQUIRED
-                                ? "; put user and password into banyan.origin.proxy or https_proxy"
+                                ? "; add the user and password to banyan.origin.proxy or https_proxy"
                                 : "; check its rules, or add the host to banyan.origin.no-proxy"));
     }
 
@@ -259,7 +259,7 @@ final class ApacheTransport implements HttpTransport {
                 && String.valueOf(failure.getMessage()).contains("nrecognized SSL message")) {
             return new OriginException(
                     Kind.PLAIN_HTTP,
-                    url.authority() + " does not speak TLS; if that is intended, use http://",
+                    url.authority() + " does not support TLS; if that is intended, use http://",
                     failure);
         }
         Optional<String> via = route.proxy().map(proxy -> " through the proxy " + proxy.authority());
@@ -273,7 +273,7 @@ final class ApacheTransport implements HttpTransport {
         if (failure instanceof InterruptedIOException) {
             return new OriginException(
                     Kind.TIMEOUT,
-                    url + " does not answer in time" + via.orElse("") + " (banyan.origin.first-byte-timeout is "
+                    url + " did not respond in time" + via.orElse("") + " (banyan.origin.first-byte-timeout is "
                             + Durations.text(timeout) + ")",
                     failure);
         }

@@ -69,7 +69,7 @@ public final class OriginException extends IOException {
         };
         return new OriginException(
                 Kind.STATUS,
-                url + " answers with status " + response.status() + advice,
+                url + " responded with status " + response.status() + advice,
                 null,
                 response,
                 isElsewhere ? response.url() : null);

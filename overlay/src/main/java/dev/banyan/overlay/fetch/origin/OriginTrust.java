@@ -126,7 +126,7 @@ final class OriginTrust {
             throw new OriginException(
                     OriginException.Kind.PERMANENT,
                     "cannot read CA certificates from " + file + " (banyan.origin.ca-file or SSL_CERT_FILE): "
-                            + (e instanceof IOException ? e : "it holds no valid PEM or DER certificate"),
+                            + (e instanceof IOException ? e : "it contains no valid PEM or DER certificate"),
                     e);
         }
     }

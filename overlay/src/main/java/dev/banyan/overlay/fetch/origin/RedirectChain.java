@@ -92,7 +92,7 @@ final class RedirectChain {
                 throw new OriginException(Kind.PERMANENT, "a header name contains a space or a delimiter; correct it");
             }
             if (RESERVED.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new OriginException(Kind.PERMANENT, "the header '" + name + "' cannot be set; leave it out");
+                throw new OriginException(Kind.PERMANENT, "the header '" + name + "' cannot be set; omit it");
             }
             if (header.getValue().chars().anyMatch(character -> character < ' ' && character != '\t')) {
                 throw new OriginException(
@@ -109,7 +109,7 @@ final class RedirectChain {
             throw new OriginException(Kind.PERMANENT, url + " has an invalid redirect: " + e.getMessage(), e);
         }
         if (url.isSecure() && !target.isSecure()) {
-            LOG.warn("{} redirects to {}, which is not encrypted; give a digest to verify the content", url, target);
+            LOG.warn("{} redirects to {}, which is not encrypted; specify a digest to verify the content", url, target);
         }
         return target;
     }

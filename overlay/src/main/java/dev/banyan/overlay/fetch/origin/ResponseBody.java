@@ -73,7 +73,7 @@ final class ResponseBody extends HttpTransport.Body {
             if (e instanceof SocketTimeoutException && !hasStarted) {
                 throw new OriginException(
                         OriginException.Kind.TIMEOUT,
-                        url + " sends no data in time (banyan.origin.first-byte-timeout)",
+                        url + " sent no data in time (banyan.origin.first-byte-timeout)",
                         e);
             }
             throw OriginException.disconnected(url, e);

@@ -92,7 +92,8 @@ public final class Routes {
         } catch (UnknownHostException e) {
             throw new OriginException(
                     Kind.UNREACHABLE,
-                    what + url.host() + " is not known; check the URL, this machine's DNS and banyan.origin.proxy",
+                    what + url.host()
+                            + " cannot be resolved; check the URL, this machine's DNS and banyan.origin.proxy",
                     e);
         }
     }

@@ -10,48 +10,48 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@link GroupCore} asks of its host. The host carries out each call in order, and calls the core only after the call that led
- * here has returned. Tree links have numbers, which the core gives and never gives twice.
+ * The tree and link effects of a {@link GroupCore}. The host executes them in order, and calls the core again only after the current call
+ * has returned. The core numbers the tree links and never reuses a number.
  */
 public interface GroupActions {
     /** Sends over the control channel: at most once, in order per pair of nodes. */
     void mail(NodeId to, TreeMessage message);
 
-    /** Tells the tree builder what it may learn from. */
+    /** Passes a measurement or an event to the tree builder. */
     void tellBuilder(Input input);
 
     /**
-     * Dials a tree link; answered by {@link GroupCore#linkOpened} or {@link GroupCore#linkClosed}.
+     * Dials a tree link; {@link GroupCore#linkOpened} or {@link GroupCore#linkClosed} follows.
      *
-     * @param dataAddress where the peer accepts links, {@code host:port}, by the word of a peer
-     * @param request asks the peer for a slot, if there is no reservation
+     * @param dataAddress {@code host:port} as a peer reported it; not validated
+     * @param request asks the peer for a child slot, if there is no reservation
      */
     void dial(int link, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request);
 
-    /** Welcomes the link that the peer has offered last; {@link GroupCore#linkOpened} follows. */
+    /** Accepts the peer's latest link offer; {@link GroupCore#linkOpened} follows. */
     void accept(int link, NodeId peer);
 
-    /** Refuses the link that the peer has offered last. */
+    /** Refuses the peer's latest link offer. */
     void refuse(NodeId peer, String reason);
 
-    /** Sends over a tree link, or as soon as that is open: reliable and in order while it lives. */
+    /** Sends over a tree link, as soon as it is open. Delivery is reliable and ordered while the link lasts. */
     void send(int link, TreeMessage message);
 
     /** Sends over a tree link as {@link #send(int, TreeMessage)} does. */
     void send(int link, TransferMessage message);
 
-    /** Closes a tree link after what was sent on it, or gives up dialling it; nothing more is told of it. */
+    /** Closes a tree link after its pending messages, or cancels the dial. The core receives no further event for it. */
     void close(int link, String reason);
 
-    /** The tree changed at this node. */
+    /** Reports a change of the tree on this node. */
     void changed(TreeEvent event);
 
-    /** The node leaves: closes its publishers. {@link GroupCore#publishersClosed} follows when their last words are in the logs. */
+    /** Closes the publishers of a leaving node. {@link GroupCore#publishersClosed} follows when their last messages are in the logs. */
     void closePublishers();
 
-    /** The time for that is over: some members may lack what publishers of this node said. Publishers that still wait fail. */
+    /** The leave timeout has expired before all members acknowledged the published messages. Publishers that are still waiting fail. */
     void publishersUnheard();
 
-    /** This node leaves though the sources of these transfers may not know how they ended here: the time for that is over. */
+    /** The leave timeout has expired before the sources of these transfers acknowledged this node's results. */
     void resultsUnheard(List<TransferId> transfers);
 }

@@ -14,7 +14,7 @@ public final class LiveFeed {
     /** One call of the core, with the time at which it is made. */
     @FunctionalInterface
     public interface Call {
-        /** @return what the core returns */
+        /** Makes the call and returns the core's effects. */
         List<LiveEffect> on(LiveCore core, long nowNanos);
     }
 

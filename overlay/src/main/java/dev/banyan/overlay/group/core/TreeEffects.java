@@ -32,7 +32,7 @@ final class TreeEffects implements Effect.Visitor {
 
     @Override
     public void offerCandidates(Effect.OfferCandidates effect) {
-        throw new IllegalStateException("candidates come from the tree builder alone");
+        throw new IllegalStateException("only the tree builder offers candidates");
     }
 
     @Override

@@ -1,8 +1,8 @@
 /**
- * One group at one node, as a pure state machine: {@link dev.banyan.overlay.group.core.GroupCore}.
+ * One group on one node, as a pure state machine: {@link dev.banyan.overlay.group.core.GroupCore}.
  *
- * <p>Flows in: events of tree links, mail of other members, candidates of the tree builder, requests of the application, news of
- * transfers. Flows out: {@link dev.banyan.overlay.group.core.GroupActions}. Must not be here: sockets, clocks, threads, files.
+ * <p>In: events of tree links and transfers, control messages, the tree builder's candidates and the application's requests. Out: calls to its
+ * {@link dev.banyan.overlay.group.core.GroupCore.Host}. Must not be here: sockets, clocks, threads, files.
  */
 @NullMarked
 package dev.banyan.overlay.group.core;

@@ -104,16 +104,16 @@ public final class Events {
             return Optional.of(new OverlayEvent.TreeImpaired(
                     at,
                     e.peer().name(),
-                    "banyan.tree.protocol is " + e.own() + " here and " + e.theirs() + " at "
+                    "banyan.tree.protocol is " + e.own() + " on this node and " + e.theirs() + " on "
                             + e.peer().name()
-                            + ": the two do not learn from each other who is near; set the same at all members"));
+                            + ", so they cannot exchange proximity information; use the same protocol on all members"));
         } else if (event instanceof TreeEvent.GroupOutgrewBuilder e) {
             return Optional.of(
                     new OverlayEvent.TreeImpaired(
                             at,
                             e.refused().name(),
-                            e.refused().name() + " is beyond the " + e.limit()
-                                    + " members that this tree's protocol takes: raise banyan.tree.narada.member-limit or"
+                            e.refused().name() + " exceeds the limit of " + e.limit()
+                                    + " members of the tree protocol; raise banyan.tree.narada.member-limit or"
                                     + " banyan.tree.planned.member-limit, whichever is in use, or set banyan.tree.protocol = nice"));
         }
         return Optional.empty();

@@ -40,7 +40,7 @@ public sealed interface SurveyMail {
     /** Asks a member why it has its place in the tree. Members of earlier versions do not answer. */
     record Explain(ActorRef<Explained> replyTo) implements SurveyMail {}
 
-    /** @param last the last change of the member's place; empty before it has one */
+    /** The last change of the member's position; empty before it has one. */
     record Explained(Optional<Change> last) implements SurveyMail {}
 
     /**

@@ -38,7 +38,7 @@ public final class SurveyResponder {
             return Behaviors.receive(SurveyMail.class)
                     .onMessage(SurveyMail.Describe.class, question -> {
                         // The answer may come on another thread; telling is all that happens there.
-                        look.get()
+                        var unused = look.get()
                                 .thenAccept(view -> question.replyTo().tell(description(self, view, counters.peers())));
                         return Behaviors.same();
                     })

@@ -173,7 +173,7 @@ class OriginTest {
     void whatAServerRefusesHasAReasonWithoutSecrets() {
         URI missing = URI.create(server.uri("/missing").toString().replace("//", "//user:secret@") + "?token=secret");
         assertThatThrownBy(() -> check(missing, PLAIN))
-                .hasMessageContaining("/missing answers with status 404")
+                .hasMessageContaining("/missing responded with status 404")
                 .hasMessageNotContaining("secret");
     }
 
@@ -352,7 +352,7 @@ class OriginTest {
                 OriginAnswer answer = right.ask(uri, PLAIN, "GET")) {
             assertThat(answer.header("Asked")).contains(uri.toString());
             assertThatThrownBy(() -> wrong.ask(uri, PLAIN, "GET"))
-                    .hasMessageContaining("the proxy " + proxy + " answers with status 407")
+                    .hasMessageContaining("the proxy " + proxy + " responded with status 407")
                     .hasMessageNotContaining("secret");
         }
     }

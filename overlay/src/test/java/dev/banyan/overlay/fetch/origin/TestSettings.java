@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class TestSettings {
     private TestSettings() {}
 
-    /** @param section contents of {@code banyan.origin} */
+    /** Parses the contents of {@code banyan.origin}. */
     public static HttpSettings http(String section, Map<String, String> environment) {
         return HttpSettings.from(
                 Section.at(
