@@ -5,8 +5,10 @@ import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchCore;
 import dev.banyan.overlay.fetch.core.FetchEffect;
@@ -123,8 +125,8 @@ public final class SimFetches {
                 FileMetadata.UNKNOWN,
                 origin.chunkBytes(),
                 STRIPES,
-                Optional.empty(),
-                Optional.of(fetch));
+                RecipientSet.ALL,
+                new TransferKind.Fetched(fetch));
     }
 
     private void announce(TransferHeader header) {

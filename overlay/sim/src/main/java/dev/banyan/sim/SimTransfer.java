@@ -104,7 +104,8 @@ public final class SimTransfer implements SimLinks.Owner {
         this.simLinks = simLinks;
         this.disk = disk;
         this.leftover = leftover;
-        this.grownChunks = core.header().grows() ? 0 : core.header().chunkCount();
+        this.grownChunks =
+                core.header().kind().isCompleteAtStart() ? core.header().chunkCount() : 0;
         this.random = random;
         this.core = core;
         this.inside = new CoreInspection(core);
@@ -135,7 +136,7 @@ public final class SimTransfer implements SimLinks.Owner {
         } else if (content) {
             inFile.set(0, header.chunkCount());
             carryOut(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
-        } else if (disk.former().isPresent() && header.origin().isEmpty() && !header.isStream()) {
+        } else if (disk.former().isPresent() && header.supportsDelta()) {
             searching = true;
             carryOut(core.mayHave(shell.now(), Bitmap.all(header.chunkCount())));
             carryOut(core.pagesWanted(shell.now(), header.pageCount()));
@@ -427,7 +428,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         /** A copy of fetched content outlives its transfer. */
         private void keep(int index) {
-            if (core.header().origin().isPresent()) {
+            if (core.header().kind().cacheKey().isPresent()) {
                 leftover.chunks().set(index);
             }
         }

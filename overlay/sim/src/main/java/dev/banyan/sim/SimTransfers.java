@@ -11,6 +11,7 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.tree.protocol.LinkRole;
@@ -134,7 +135,8 @@ public final class SimTransfers implements SimTransfer.Listener {
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
-                Optional.of(takers));
+                takers,
+                TransferKind.File.UNORDERED);
         Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
                 : Optional.empty();
@@ -152,10 +154,8 @@ public final class SimTransfers implements SimTransfer.Listener {
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(producer.mostBytes()));
+                RecipientSet.ALL,
+                new TransferKind.Piped(producer.mostBytes(), 0));
         tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
         // Begun by the effects of that.
         shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
@@ -270,7 +270,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         }
         tell((directory, now) -> directory.localState(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
-            header.origin().ifPresent(fetch -> fetches.completed(header));
+            header.kind().cacheKey().ifPresent(key -> fetches.completed(header));
         }
     }
 
@@ -286,7 +286,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     // ---- what the group asks for
 
     void start(CoordinatorEffect.Start effect) {
-        effect.header().origin().ifPresent(fetch -> fetches.started(effect.header()));
+        effect.header().kind().cacheKey().ifPresent(key -> fetches.started(effect.header()));
         SimTransfer transfer = new SimTransfer(
                 shell,
                 links,
@@ -303,8 +303,9 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     /** A copy of fetched content is there for whoever fetches the rest. */
     private SimDisk.Leftover leftover(TransferHeader header) {
-        return header.origin()
-                .map(fetch -> new SimDisk.Leftover(fetches.copy(fetch.key()), false))
+        return header.kind()
+                .cacheKey()
+                .map(key -> new SimDisk.Leftover(fetches.copy(key), false))
                 .orElseGet(disk::leftover);
     }
 
@@ -340,7 +341,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     void end(CoordinatorEffect.End effect) {
         transfer(effect.id())
                 .map(transfer -> transfer.core().header())
-                .filter(header -> header.origin().isPresent())
+                .filter(TransferHeader::isOpen)
                 .ifPresent(header -> fetches.ended(header, effect));
         later(effect.id(), transfer -> transfer.cancel(effect.reason()));
     }

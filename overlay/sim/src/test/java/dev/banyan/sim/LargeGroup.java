@@ -9,8 +9,10 @@ import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.TransferActions;
@@ -95,7 +97,16 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
 
     private static TransferHeader file(NodeId source, long number) {
         TransferId id = new TransferId(source.name(), source.incarnation(), number);
-        return new TransferHeader(id, source, "file " + number, 1 << 30, FileMetadata.UNKNOWN, 1 << 20, 4);
+        return new TransferHeader(
+                id,
+                source,
+                "file " + number,
+                1 << 30,
+                FileMetadata.UNKNOWN,
+                1 << 20,
+                4,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
     }
 
     private static Member member(int index) {

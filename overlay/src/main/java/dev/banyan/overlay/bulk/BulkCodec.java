@@ -188,9 +188,7 @@ final class BulkCodec {
     private DecodedFrame chunk(ByteBuf in) throws Refused {
         int index = index(in, "chunk", header.chunkCount());
         int most = header.chunkLength(index);
-        // The last one of a stream may be shorter, and only the core knows which that is.
-        boolean fits = in.readableBytes() == most || header.isStream() && in.readableBytes() < most;
-        if (!fits) {
+        if (!header.allowsChunkLength(index, in.readableBytes())) {
             throw new Refused("chunk " + index + " has " + in.readableBytes() + " instead of " + most + " bytes");
         }
         return new DecodedFrame.Chunk(index, in.readableBytes());

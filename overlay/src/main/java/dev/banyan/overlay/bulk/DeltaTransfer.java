@@ -80,8 +80,7 @@ final class DeltaTransfer {
      * @return whether it begins
      */
     boolean begin(boolean isAlike) {
-        boolean isWhole = header.origin().isEmpty() && !header.isStream();
-        if (!isWhole || header.fileBytes() < FILE_BYTES_MIN || stage != Stage.IDLE || stopped) {
+        if (!header.supportsDelta() || header.fileBytes() < FILE_BYTES_MIN || stage != Stage.IDLE || stopped) {
             return false;
         }
         tellThatAllMayBeHere();

@@ -73,7 +73,7 @@ public final class DownloadWriter {
     }
 
     private String key() {
-        return header.origin().orElseThrow().key();
+        return header.kind().cacheKey().orElseThrow();
     }
 
     /** The header of the transfer that brings it to others. */

@@ -1,68 +1,58 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.delta.ChunkSearch;
-import dev.banyan.overlay.bulk.disk.DirectoryStore;
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how much this node would have to get of a file, as it does before it takes one: compares what has the name now with the digests, in its place
- * and then at any offset. Writes nothing. Blocking; one thread of the disk pool at a time.
+ * Computes how many bytes a delta transfer would need. It compares the previous version with the digests, first at the same offsets and then
+ * at any offset, and writes nothing. Blocking; one thread of the disk pool at a time.
  */
 final class DryRunComparison {
     private static final long PIECE_BYTES = 1 << 20;
 
     private final TransferHeader header;
-    private final Path directory;
+    private final Destination destination;
     private final Pages pages;
     private final @Nullable SourceContent former;
     private final BitSet lacking = new BitSet();
     private int next;
     private @Nullable ChunkSearch search;
 
-    private DryRunComparison(TransferHeader header, Path directory, Pages pages, @Nullable SourceContent former) {
+    private DryRunComparison(
+            TransferHeader header, Destination destination, Pages pages, @Nullable SourceContent former) {
         this.header = header;
-        this.directory = directory;
+        this.destination = destination;
         this.pages = pages;
         this.former = former;
         lacking.set(0, header.chunkCount());
     }
 
     /**
-     * Opens what has the name, if anything has.
+     * Opens the previous version, if there is one.
      *
-     * @param header of what would be sent
-     * @param pages all of them, for this alone
-     * @throws StoreException with the reason why this node could not have the file
+     * @param pages a snapshot of all pages
+     * @throws StoreException if this node could not store the file
      */
-    static DryRunComparison of(TransferHeader header, Path directory, DirectoryStore directories, Pages pages)
-            throws StoreException {
-        Path target = IncomingFile.requirePlace(directory, header, directories);
+    static DryRunComparison of(TransferHeader header, Destination destination, Pages pages) throws StoreException {
+        Path target = destination.requireTarget();
         try {
-            SourceContent former = header.release().isPresent()
-                    ? directories.former(target).orElse(null)
-                    : Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
-                            ? SourceFile.open(target, FileOpener.SYSTEM)
-                            : null;
-            return new DryRunComparison(header, directory, pages, former);
+            SourceContent former = destination.previousVersion(target).orElse(null);
+            return new DryRunComparison(header, destination, pages, former);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
     }
 
-    /** Compares the next piece. @return whether there is more */
+    /** Compares the next piece, and returns whether more remain. */
     boolean compareNext() throws StoreException {
         SourceContent content = former;
         if (content == null || lacking.isEmpty()) {
@@ -103,7 +93,7 @@ final class DryRunComparison {
         return false;
     }
 
-    /** The last chunk, which may be shorter than others, is mostly the end of the former version. */
+    /** The last chunk, which may be shorter than others, usually matches the end of the previous version. */
     private void compareEnd(SourceContent content) throws StoreException {
         int last = header.chunkCount() - 1;
         int length = header.chunkLength(last);
@@ -129,9 +119,9 @@ final class DryRunComparison {
     }
 
     /**
-     * Closes what was compared.
+     * Closes the previous version.
      *
-     * @return how many bytes this node would have to get
+     * @return how many bytes this node would need
      * @throws StoreException if there is no room for the file
      */
     long close() throws StoreException {
@@ -139,7 +129,7 @@ final class DryRunComparison {
             former.close();
         }
         if (!lacking.isEmpty()) {
-            IncomingFile.checkSpace(directory, header.fileName(), header.fileBytes());
+            destination.requireSpace();
         }
         return lacking.stream().mapToLong(header::chunkLength).sum();
     }

@@ -1,23 +1,21 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A transfer in which no chunk is sent: gets all pages of digests, passes them on as in any transfer, and tells how much this node would lack. Used on
- * the transfer's event loop only.
+ * A recipient of a dry run. It receives and relays all digest pages, but no chunks, and reports how many bytes it would need. Used only on
+ * the transfer's event loop.
  */
 final class DryRunReceiver {
     private final TransferHeader header;
-    private final Path directory;
-    private final DirectoryStore directories;
+    private final Destination destination;
     private final DiskQueue disk;
     private final Pages pages;
     private final Consumer<TransferCore.Call> calls;
@@ -25,18 +23,16 @@ final class DryRunReceiver {
     private boolean comparing;
     private boolean cancelled;
 
-    /** @param told hears the result */
+    /** @param told receives the result */
     DryRunReceiver(
             TransferHeader header,
-            Path directory,
-            DirectoryStore directories,
+            Destination destination,
             DiskQueue disk,
             Pages pages,
             Consumer<TransferCore.Call> calls,
             Consumer<MemberState> told) {
         this.header = header;
-        this.directory = directory;
-        this.directories = directories;
+        this.destination = destination;
         this.disk = disk;
         this.pages = pages;
         this.calls = calls;
@@ -44,7 +40,7 @@ final class DryRunReceiver {
     }
 
     void begin() {
-        // Any of them may be here, so nobody is asked for one.
+        // Declaring that every chunk may be present keeps the core from requesting any.
         calls.accept((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
         calls.accept((core, now) -> core.pagesWanted(now, header.pageCount()));
         calls.accept(
@@ -57,10 +53,7 @@ final class DryRunReceiver {
         if (!comparing && pages.areAllHeld()) {
             comparing = true;
             Pages held = pages.snapshot();
-            disk.run(
-                    () -> DryRunComparison.of(header.rehearsed(), directory, directories, held),
-                    this::compare,
-                    this::failed);
+            disk.run(() -> DryRunComparison.of(header, destination, held), this::compare, this::failed);
         }
     }
 
@@ -89,7 +82,7 @@ final class DryRunReceiver {
         }
     }
 
-    /** Compares nothing more and tells nothing. */
+    /** Stops comparing, and reports no result. */
     void cancel() {
         cancelled = true;
     }

@@ -3,7 +3,7 @@ package dev.banyan.overlay.bulk;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.CommitListener;
-import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.ExistingFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -11,7 +11,6 @@ import dev.banyan.overlay.bulk.disk.Fingerprints;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
@@ -20,14 +19,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -174,17 +172,7 @@ final class TransferFile {
             try {
                 leftOvers.sweep(directory);
                 admission.require();
-                copy = leftOvers.areKept()
-                                || header.origin().isPresent()
-                                || header.release().isPresent()
-                        ? IncomingFile.resume(directory, header, directories, opener)
-                        : IncomingFile.open(
-                                directory,
-                                header.fileName(),
-                                Digests.token(header.id().toString()),
-                                header.fileBytes(),
-                                header.isStream() ? 0 : header.fileBytes(),
-                                opener);
+                copy = destination(directory).open(leftOvers.areKept());
             } catch (StoreException e) {
                 failure = e;
                 throw e;
@@ -252,16 +240,15 @@ final class TransferFile {
         return right;
     }
 
-    /** Another version that has the name now; the caller closes it. Empty if none has. */
+    private Destination destination(Path in) {
+        return Destination.of(in, header, directories, opener);
+    }
+
+    /** Opens the version that is at the target now; empty if there is none. The caller closes it. */
     Optional<SourceContent> former() throws StoreException {
         Path target = open().target();
         try {
-            if (header.release().isPresent()) {
-                return directories.former(target);
-            }
-            return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
-                    ? Optional.of(SourceFile.open(target, opener))
-                    : Optional.empty();
+            return destination(Objects.requireNonNull(directory)).previousVersion(target);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
@@ -369,10 +356,10 @@ final class TransferFile {
     /** Makes the whole copy durable and gives it its name, of which the other hears before. */
     void finish(CommitListener naming) throws StoreException {
         IncomingFile store = open();
-        if (header.isStream()) {
+        if (!header.kind().announcesLength()) {
             store.endsAt(header.fileBytes());
         }
-        store.finish(header.traits(), naming, admission);
+        store.finish(header.metadata(), naming, admission);
     }
 
     /** What is there is wrong: nobody is to go on with it. */

@@ -1,6 +1,9 @@
 package dev.banyan.overlay.bulk;
 
+import com.fasterxml.jackson.databind.deser.std.StdDelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
@@ -12,7 +15,6 @@ import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -58,17 +60,30 @@ public final class TransferJacksonModule extends RecordModule {
                         NodeId.class,
                         TransferId.class,
                         TransferLimit.class,
-                        TransferHeader.class,
+                        WireHeader.class,
                         FileMetadata.class,
                         RecipientSet.class,
                         OriginFetch.class,
-                        Release.class,
+                        WireHeader.DirectoryFields.class,
                         RollbackTarget.class,
                         InlineContent.class,
                         ResultEntry.class,
                         HookRun.class,
                         StripePlan.Seat.class,
                         AccessRate.class));
+        addSerializer(TransferHeader.class, new StdDelegatingSerializer(new StdConverter<TransferHeader, WireHeader>() {
+            @Override
+            public WireHeader convert(TransferHeader header) {
+                return WireHeader.of(header);
+            }
+        }));
+        addDeserializer(
+                TransferHeader.class, new StdDelegatingDeserializer<>(new StdConverter<WireHeader, TransferHeader>() {
+                    @Override
+                    public TransferHeader convert(WireHeader wire) {
+                        return wire.toHeader();
+                    }
+                }));
     }
 
     /** The codec of transfer messages. */

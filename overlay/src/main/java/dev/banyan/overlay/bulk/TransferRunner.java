@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -94,7 +95,7 @@ public final class TransferRunner {
     private final ChunkSender sender;
     private final TransferEffectRunner effects;
     private final Recovery recovery;
-    /** In a rehearsal: what is done in place of taking the file. */
+    /** Replaces the reception of the file in a dry run; otherwise null. */
     private @Nullable DryRunReceiver rehearsal;
 
     private final AwaitedPages awaited;
@@ -107,6 +108,10 @@ public final class TransferRunner {
     private boolean handling;
     private boolean over;
     private boolean keepsCopy;
+
+    /** Whether clients read the content while it arrives from other members. */
+    private final boolean feedsSink;
+
     private long readableBytes;
     /** Size of the file as far as it is known. */
     private LongSupplier knownBytes;
@@ -118,6 +123,7 @@ public final class TransferRunner {
         this.core = core;
         this.knownBytes = core::knownBytes;
         this.file = file;
+        feedsSink = !file.isOriginal() && wiring.listener().sink() != ContentSink.NONE;
         codec = new BulkCodec(core.header());
         // A peer may have sent all it was granted while the loop was busy, however large the window is set.
         inboxLimitBytes = Math.max(wiring.settings().inboxBytes(), 2 * core.windowBytes());
@@ -244,17 +250,16 @@ public final class TransferRunner {
     }
 
     /**
-     * Takes part in a transfer in which nothing is sent: tells how much this node would lack, and changes nothing.
+     * Takes part in a dry run: reports how many bytes this node would need, and changes nothing.
      *
      * @param core of a member that does not know yet what it has of the file
      * @param directory where the file would appear
      */
-    public static TransferRunner rehearse(Wiring wiring, TransferCore core, Path directory) {
+    public static TransferRunner dryRun(Wiring wiring, TransferCore core, Path directory) {
         TransferRunner runner = receiver(wiring, core, directory);
         DryRunReceiver rehearsal = new DryRunReceiver(
                 core.header(),
-                directory,
-                wiring.directories(),
+                Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM),
                 runner.disk,
                 runner.pages,
                 runner::handle,
@@ -403,7 +408,7 @@ public final class TransferRunner {
 
     /** Clients of this node read downloaded content as it arrives from the group. */
     private void tellReadable() {
-        if (core.header().origin().isPresent() && !file.isOriginal() && core.bytesFromBegin() > readableBytes) {
+        if (feedsSink && core.bytesFromBegin() > readableBytes) {
             readableBytes = core.bytesFromBegin();
             wiring.listener().sink().readable(verified, readableBytes);
         }

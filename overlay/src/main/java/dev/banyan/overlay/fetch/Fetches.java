@@ -14,6 +14,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
@@ -270,8 +271,8 @@ public final class Fetches implements FetchHandler {
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
-                Optional.of(recipients),
-                Optional.of(fetch));
+                recipients,
+                new TransferKind.Fetched(fetch));
     }
 
     // ---- what the core tracks

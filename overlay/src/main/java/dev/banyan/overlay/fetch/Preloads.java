@@ -159,7 +159,7 @@ public final class Preloads {
      */
     void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        String key = header.origin().orElseThrow().key();
+        String key = header.kind().cacheKey().orElseThrow();
         running.put(key, transfer);
         transfer.completion().whenComplete((result, failure) -> running.remove(key, transfer));
         announcer.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());

@@ -155,7 +155,7 @@ public final class Hooks implements AutoCloseable {
 
     /** Whether the program runs for what comes with that header. */
     public boolean areStartedBy(TransferHeader header) {
-        return header.origin().isEmpty() && areStartedBy(header.source().name());
+        return header.kind().runsHooks() && areStartedBy(header.source().name());
     }
 
     /** Whether the program runs for what that node sends. */

@@ -3,9 +3,9 @@ package dev.banyan.overlay.release;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.Activation.Change;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.History.Verdict;
@@ -28,10 +28,10 @@ record Activations(
         InstantSource clock) {
     /** The version that a rollback names. */
     static VersionId targetOf(TransferHeader rollback) {
-        Release release = rollback.release().orElseThrow();
+        TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
         return new VersionId(
-                release.version(),
-                release.rollbackTarget().map(RollbackTarget::content).orElse(""));
+                kind.directory().version(),
+                kind.target().map(RollbackTarget::content).orElse(""));
     }
 
     /**
@@ -74,14 +74,21 @@ record Activations(
         listener.activating(new Activation(versions.target(), files, id.text(), change, senders, damage));
     }
 
-    /** Stores a copy that has just arrived and makes it current; a supply is only stored. */
+    /** Stores a copy that has just arrived, without making it current. */
+    StoredVersion store(Path holder, VersionMetadata about) throws IOException {
+        versions.identify(about.version());
+        synchronized (versions.lock()) {
+            versions.requireName();
+            return versions.add(holder, about);
+        }
+    }
+
+    /** Stores a copy that has just arrived, and makes it current. */
     StoredVersion release(Path holder, VersionMetadata about) throws IOException {
         versions.identify(about.version());
         synchronized (versions.lock()) {
             versions.requireName();
-            if (header.release().orElseThrow().isSupply()) {
-                return versions.add(holder, about);
-            }
+
             History history = versions.history();
             if (isRepeat(history)) {
                 throw repeated();

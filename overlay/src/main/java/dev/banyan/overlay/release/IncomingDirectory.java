@@ -7,8 +7,9 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.SparseFile;
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.FileNotFoundException;
@@ -42,7 +43,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final TransferHeader header;
-    private final Release release;
+    private final DirectoryHeader release;
     private final Path holder;
     private final Path root;
     private final FileChannel streamFile;
@@ -97,7 +98,7 @@ final class IncomingDirectory implements DirectoryCopy {
             FileOpener opener)
             throws IOException {
         this.header = header;
-        this.release = header.release().orElseThrow();
+        this.release = TransferKind.Directory.of(header).directory();
         this.holder = holder;
         this.root = Versions.treeIn(holder);
         this.streamFile = streamFile;
@@ -128,7 +129,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 stream.write(position, bytes);
                 synchronized (inStream) {
                     inStream.set(chunk);
-                    mayPlace = position < release.tableBytes() && hasWholeTable();
+                    mayPlace = position < release.manifestBytes() && hasWholeTable();
                 }
             }
         } finally {
@@ -145,7 +146,7 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     private boolean hasWholeTable() {
-        return inStream.nextClearBit(0) >= (release.tableBytes() + header.chunkBytes() - 1) / header.chunkBytes();
+        return inStream.nextClearBit(0) >= (release.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
     }
 
     /** Once the table is right, what has come of the contents goes to its place. */
@@ -169,13 +170,13 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private ManifestIndex placed() throws IOException {
         ManifestIndex known =
-                ManifestIndex.of(stream::read, release.tableBytes(), header.fileBytes() - release.tableBytes());
+                ManifestIndex.of(stream::read, release.manifestBytes(), header.fileBytes() - release.manifestBytes());
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
         new Skeleton(holder, known).make();
         if (isNew) {
             moveContents(known);
         }
-        stream.truncate(release.tableBytes());
+        stream.truncate(release.manifestBytes());
         return known;
     }
 
@@ -195,7 +196,7 @@ final class IncomingDirectory implements DirectoryCopy {
                         place(known, header.chunkOffset(next), chunk);
                     }
                 }
-                stream.truncate(Math.max(release.tableBytes(), header.chunkOffset(first)));
+                stream.truncate(Math.max(release.manifestBytes(), header.chunkOffset(first)));
                 last = inStream.previousSetBit(first - 1);
             }
         } finally {
@@ -207,8 +208,8 @@ final class IncomingDirectory implements DirectoryCopy {
         MessageDigest digest = Digests.sha256();
         ByteBuf part = PooledByteBufAllocator.DEFAULT.heapBuffer(PART_BYTES, PART_BYTES);
         try {
-            for (long at = 0; at < release.tableBytes(); at += PART_BYTES) {
-                int length = (int) Math.min(PART_BYTES, release.tableBytes() - at);
+            for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {
+                int length = (int) Math.min(PART_BYTES, release.manifestBytes() - at);
                 stream.read(at, length, part.clear());
                 digest.update(part.array(), part.arrayOffset(), length);
             }
@@ -220,11 +221,11 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private void place(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
-        int head = (int) Math.max(0, Math.min(length, release.tableBytes() - position));
+        int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
         if (head > 0) {
             requireSameTable(position, bytes.slice(bytes.readerIndex(), head));
         }
-        known.pieces(position + head - release.tableBytes(), length - head, (file, at, offset, count) -> {
+        known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
             Path path = pathOf(file);
             try (FileChannel channel = PrivateFile.open(path, opener)) {
                 SparseFile content = new SparseFile(channel, file.sizeBytes());
@@ -273,10 +274,10 @@ final class IncomingDirectory implements DirectoryCopy {
             } else if (known == null) {
                 stream.read(position, length, into);
             } else {
-                int head = (int) Math.max(0, Math.min(length, release.tableBytes() - position));
+                int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
                 stream.read(position, head, into);
                 known.pieces(
-                        position + head - release.tableBytes(),
+                        position + head - release.manifestBytes(),
                         length - head,
                         (file, at, offset, count) -> read(file, at, count, into));
             }
@@ -327,8 +328,8 @@ final class IncomingDirectory implements DirectoryCopy {
         sync.await(known);
         try (FileChannel table = PrivateFile.open(Versions.tableIn(holder), opener)) {
             long done = 0;
-            while (done < release.tableBytes()) {
-                done += streamFile.transferTo(done, release.tableBytes() - done, table.position(done));
+            while (done < release.manifestBytes()) {
+                done += streamFile.transferTo(done, release.manifestBytes() - done, table.position(done));
             }
             table.truncate(done);
             table.force(true);
@@ -347,7 +348,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /** Whether a single chunk has brought the whole file, in this life of the node. */
     private boolean cameAtOnce(ManifestEntry file, long contentAt) {
-        long from = release.tableBytes() + contentAt;
+        long from = release.manifestBytes() + contentAt;
         long chunk = from / header.chunkBytes();
         synchronized (inFiles) {
             return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && inFiles.get((int) chunk);

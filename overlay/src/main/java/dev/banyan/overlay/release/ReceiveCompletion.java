@@ -4,7 +4,6 @@ import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.hook.Hooks;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     /** A file is about to get its name. Directories are reported through {@link #activating}. Blocking. */
     public void naming(Path target, Path what, boolean wasThere) throws StoreException {
-        if (header.release().isPresent() || repeatedFile().isPresent()) {
+        if (header.kind().isDirectory() || repeatedFile().isPresent()) {
             return;
         }
         owe(target, what, "", wasThere);
@@ -96,7 +95,7 @@ public final class ReceiveCompletion implements Activation.Listener {
      */
     public void stateChanged(MemberState state, Consumer<MemberState> next) {
         Hooks.Owed owed = hook;
-        boolean succeeded = state instanceof MemberState.Verified || state.isFinal() && isRepeat();
+        boolean succeeded = state instanceof MemberState.Verified || (state.isFinal() && isRepeat());
         if (!succeeded) {
             if (owed != null && state.isFinal()) {
                 hooks.forget(owed);
@@ -128,9 +127,8 @@ public final class ReceiveCompletion implements Activation.Listener {
     /** A rollback that bypasses the hook leaves the application running the version that was to be withdrawn. */
     private Optional<HookRun> skippedHook() {
         Activation about = activation;
-        boolean isSkipped = about != null
-                && header.release().filter(Release::isReturn).isPresent()
-                && about.senders().stream().anyMatch(hooks::areStartedBy);
+        boolean isSkipped = about != null && about.senders().stream().anyMatch(hooks::areStartedBy);
+
         return isSkipped
                 ? Optional.of(HookRun.failed(
                         "not run: banyan.receive.hook-from does not name "

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -8,8 +7,9 @@ import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
@@ -69,44 +69,50 @@ public final class ReceivedDirectories implements DirectoryStore {
         return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, other);
     }
 
-    /** The file name of a {@link Release#supply}. It differs from the directory's, so that it ends no transfer of that name. */
+    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */
     public static String supplyName(String name, VersionId version) {
         return name + "@" + version.text().substring(0, SUPPLY_DIGITS);
     }
 
-    private Activations activations(Path target, TransferHeader header) throws StoreException {
-        Path directory = target;
-        if (header.release().orElseThrow().isSupply()) {
-            String name = header.fileName();
-            int end = name.length() - SUPPLY_DIGITS - 1;
-            if (end < 1 || name.charAt(end) != '@') {
-                throw new StoreException(Kind.NAME_REFUSED, name + " does not name a version of a directory");
+    private Activations activations(Path target, TransferHeader header) {
+        return new Activations(new Versions(target, opener), header, listener, opener, clock);
+    }
+
+    private Operation operation(Path target, TransferHeader header) {
+        return TransferKind.Directory.of(header).acceptDirectory(new TransferKind.DirectoryVisitor<Operation>() {
+            @Override
+            public Operation release(TransferKind.Release kind) {
+                return new ReleaseOperation(activations(target, header), kind.directory());
             }
-            directory = target.resolveSibling(name.substring(0, end));
-        }
-        return new Activations(new Versions(directory, opener), header, listener, opener, clock);
+
+            @Override
+            public Operation supply(TransferKind.Supply kind) {
+                return new SupplyOperation(target, header);
+            }
+
+            @Override
+            public Operation rollback(TransferKind.Rollback kind) {
+                return new RollbackOperation(activations(target, header));
+            }
+        });
     }
 
     @Override
     public void require(Path target, TransferHeader header) throws StoreException {
-        Release release = header.release().orElseThrow();
-        if (release.format() != Release.FORMAT && !release.isSupply()) {
+        int format = TransferKind.Directory.of(header).directory().format();
+        if (format != DirectoryHeader.FORMAT) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format "
-                            + release.format() + "; upgrade Banyan on this node");
+                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format " + format
+                            + "; upgrade Banyan on this node");
         }
         try {
-            Activations activations = activations(target, header);
+            Operation operation = operation(target, header);
+            Activations activations = operation.activations();
             Versions versions = activations.versions();
             requireLength(versions.target());
             versions.requireName();
-            boolean isRepeat = activations.isRepeat(versions.history());
-            if (release.isReturn()) {
-                activations.requireTarget();
-            } else if (isRepeat && isDamaged(versions)) {
-                throw activations.repeated();
-            }
+            operation.require(activations.isRepeat(versions.history()));
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
@@ -134,23 +140,9 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public Optional<SourceContent> standing(Path target, TransferHeader header) {
-        Release release = header.release().orElseThrow();
-        if (release.isReturn() || release.isSupply()) {
-            return Optional.empty();
-        }
+    public Optional<SourceContent> existing(Path target, TransferHeader header) {
         try {
-            Activations activations = activations(target, header);
-            Versions versions = activations.versions();
-            Optional<StoredVersion> known = versions.take(new VersionId(release.version(), ""));
-            // Files that the application has added are a reason for a fresh copy only if somebody sends it anew.
-            if (known.isEmpty() || !activations.isRepeat(versions.history()) && !isAsItCame(known.get(), release)) {
-                return Optional.empty();
-            }
-            return Optional.of(known.get().open(opener, () -> {
-                activations.releaseAgain(known.get());
-                pruning.schedule(versions);
-            }));
+            return operation(target, header).existing();
         } catch (IOException e) {
             LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
@@ -158,7 +150,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public Optional<SourceContent> former(Path target) throws IOException {
+    public Optional<SourceContent> previous(Path target) throws IOException {
         Optional<StoredVersion> current = new Versions(target, opener).current();
         return current.isEmpty() ? Optional.empty() : Optional.of(current.get().open(opener));
     }
@@ -176,8 +168,8 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    /** Whether nobody has changed names, modes, times or links in it. */
-    private static boolean isAsItCame(StoredVersion version, Release release) throws IOException {
+    /** Whether its names, modes, times and links still match the manifest. */
+    private static boolean isUnmodified(StoredVersion version, DirectoryHeader release) throws IOException {
         Path file = Files.createTempFile(version.directory(), "check", "");
         try (FileChannel table = FileChannel.open(
                 file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
@@ -190,23 +182,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
             throws IOException {
-        Activations activations = activations(target, header);
-        if (header.release().orElseThrow().isReturn()) {
-            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
-        }
-        return new IdentifiedCopy(
-                header,
-                landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
-                (holder, index, withOwners, content) -> land(
-                        activations, holder, index, VersionMetadata.of(header, content, index.entries(), withOwners)));
-    }
-
-    private ChunkFile land(Activations activations, Path holder, ManifestIndex index, VersionMetadata about)
-            throws IOException {
-        StoredVersion version = activations.release(holder, about);
-        pruning.schedule(activations.versions());
-        return DirectoryContent.arrived(
-                version.files(), version.openTable(opener), index, about.contentBytes(), opener);
+        return operation(target, header).receive(tree, stream, there);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
@@ -221,8 +197,8 @@ public final class ReceivedDirectories implements DirectoryStore {
         Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
         activations.versions().requireName();
         History history = activations.versions().history();
-        boolean isOffered = rollback.release()
-                .flatMap(Release::rollbackTarget)
+        boolean isOffered = TransferKind.Rollback.of(rollback)
+                .target()
                 .filter(target -> target.isOfferedTo(member, history.current().isPresent()))
                 .isPresent();
         return isOffered
@@ -230,7 +206,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 && activations.findTarget().isEmpty();
     }
 
-    /** Opens a stored version as a {@link Release#supply}; empty if this member does not have it. The caller closes the content. */
+    /** Opens a stored version as a {@link TransferKind.Supply}; empty if this member does not have it. The caller closes the content. */
     public Optional<SentDirectory> supply(Path receiveDirectory, String name, VersionId id) throws IOException {
         Optional<StoredVersion> found =
                 new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener).take(id);
@@ -239,9 +215,9 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
         VersionMetadata about = found.get().about();
         DirectoryContent content = found.get().open(opener);
-        Release release =
-                Release.supply(about.version(), content.tableBytes(), about.keepVersions(), about.withOwners());
-        return Optional.of(new SentDirectory(content, release, List.of()));
+        DirectoryHeader header =
+                DirectoryHeader.of(about.version(), content.tableBytes(), about.keepVersions(), about.withOwners());
+        return Optional.of(new SentDirectory(content, header, List.of()));
     }
 
     /** The clock reading of the last release or rollback of a name that took effect here; 0 if there is none. */
@@ -280,6 +256,136 @@ public final class ReceivedDirectories implements DirectoryStore {
             }
         } catch (IOException e) {
             LOG.warn("cannot read the versions in {}: {}", receiveDirectory, e.toString());
+        }
+    }
+
+    /** The steps in which the kinds of directory transfer differ. */
+    private interface Operation {
+        /** Applies the transfer to the versions of the directory that it concerns. */
+        Activations activations() throws StoreException;
+
+        /** Fails if the transfer cannot take effect. {@code isRepeat} says that it already has. */
+        default void require(boolean isRepeat) throws IOException {}
+
+        /** As {@link DirectoryStore#existing}. */
+        default Optional<SourceContent> existing() throws IOException {
+            return Optional.empty();
+        }
+
+        /** As {@link DirectoryStore#receive}. */
+        DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException;
+    }
+
+    /** Moves a complete copy into the versions of its directory. */
+    @FunctionalInterface
+    private interface Commit {
+        StoredVersion apply(Path holder, VersionMetadata about) throws IOException;
+    }
+
+    private DirectoryCopy unpack(Activations activations, Path tree, FileChannel stream, BitSet there, Commit commit)
+            throws IOException {
+        TransferHeader header = activations.header();
+        return new IdentifiedCopy(
+                header,
+                landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
+                (holder, index, withOwners, content) -> {
+                    VersionMetadata about = VersionMetadata.of(header, content, index.entries(), withOwners);
+                    StoredVersion version = commit.apply(holder, about);
+                    pruning.schedule(activations.versions());
+                    return DirectoryContent.arrived(
+                            version.files(), version.openTable(opener), index, about.contentBytes(), opener);
+                });
+    }
+
+    private final class ReleaseOperation implements Operation {
+        private final Activations activations;
+        private final DirectoryHeader directory;
+
+        ReleaseOperation(Activations activations, DirectoryHeader directory) {
+            this.activations = activations;
+            this.directory = directory;
+        }
+
+        @Override
+        public Activations activations() {
+            return activations;
+        }
+
+        @Override
+        public void require(boolean isRepeat) throws IOException {
+            if (isRepeat && isDamaged(activations.versions())) {
+                throw activations.repeated();
+            }
+        }
+
+        @Override
+        public Optional<SourceContent> existing() throws IOException {
+            Versions versions = activations.versions();
+            Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
+            // Files that the application has added call for a fresh copy only if the release is a new one.
+            if (known.isEmpty()
+                    || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
+                return Optional.empty();
+            }
+            return Optional.of(known.get().open(opener, () -> {
+                activations.releaseAgain(known.get());
+                pruning.schedule(versions);
+            }));
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
+            return unpack(activations, tree, stream, there, activations::release);
+        }
+    }
+
+    private final class SupplyOperation implements Operation {
+        private final Path target;
+        private final TransferHeader header;
+
+        SupplyOperation(Path target, TransferHeader header) {
+            this.target = target;
+            this.header = header;
+        }
+
+        /** Recovers the name of the directory from the {@link #supplyName}. */
+        @Override
+        public Activations activations() throws StoreException {
+            String name = header.fileName();
+            int end = name.length() - SUPPLY_DIGITS - 1;
+            if (end < 1 || name.charAt(end) != '@') {
+                throw new StoreException(Kind.NAME_REFUSED, name + " does not name a version of a directory");
+            }
+            return ReceivedDirectories.this.activations(target.resolveSibling(name.substring(0, end)), header);
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
+            Activations activations = activations();
+            return unpack(activations, tree, stream, there, activations::store);
+        }
+    }
+
+    private final class RollbackOperation implements Operation {
+        private final Activations activations;
+
+        RollbackOperation(Activations activations) {
+            this.activations = activations;
+        }
+
+        @Override
+        public Activations activations() {
+            return activations;
+        }
+
+        @Override
+        public void require(boolean isRepeat) throws IOException {
+            activations.requireTarget();
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) {
+            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.banyan.overlay.release;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -13,18 +13,18 @@ import java.util.List;
  * A directory that is to be sent.
  *
  * @param content its stream, read from the files as it leaves
- * @param release what receivers must know of it
+ * @param header describes the version to the recipients
  * @param notes warnings for the person who sends it
  */
-public record SentDirectory(SourceContent content, Release release, List<String> notes) {
+public record SentDirectory(SourceContent content, DirectoryHeader header, List<String> notes) {
     /**
      * Reads all names of a directory.
      *
      * @param exclude patterns of what is left out, as in {@code .gitignore}
      * @param include patterns of what is taken nevertheless
      * @param table empty file that this closes, in the end or if it fails
-     * @param withOwners as in {@link Release}
-     * @param keepVersions as in {@link Release}
+     * @param withOwners as in {@link DirectoryHeader}
+     * @param keepVersions as in {@link DirectoryHeader}
      */
     public static SentDirectory open(
             Path directory,
@@ -41,9 +41,9 @@ public record SentDirectory(SourceContent content, Release release, List<String>
             List<String> notes = SendWarnings.of(root, directory, table, found, rules);
             DirectoryContent content =
                     DirectoryContent.of(root, table, found.contentBytes(), FileOpener.SYSTEM, () -> {});
-            Release release =
-                    new Release(Release.FORMAT, found.version(), content.tableBytes(), keepVersions, withOwners);
-            return new SentDirectory(content, release, notes);
+            DirectoryHeader header =
+                    DirectoryHeader.of(found.version(), content.tableBytes(), keepVersions, withOwners);
+            return new SentDirectory(content, header, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)

@@ -1,8 +1,9 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
@@ -44,7 +45,7 @@ record VersionMetadata(
     static final int FORMAT = 1;
 
     VersionMetadata {
-        Release.requireDigest(version);
+        DirectoryHeader.requireDigest(version);
         Objects.requireNonNull(transfer, "transfer");
         Objects.requireNonNull(source, "source");
         Objects.requireNonNull(before, "before");
@@ -54,20 +55,20 @@ record VersionMetadata(
 
     /** Of a version that has just arrived and has replaced nothing yet. */
     static VersionMetadata of(TransferHeader header, String content, int entries, boolean withOwners) {
-        Release release = header.release().orElseThrow();
+        DirectoryHeader release = TransferKind.Directory.of(header).directory();
         return new VersionMetadata(
                 FORMAT,
                 release.version(),
                 header.id().toString(),
                 header.id().source(),
-                header.fileBytes() - release.tableBytes(),
+                header.fileBytes() - release.manifestBytes(),
                 entries,
                 release.keepVersions(),
                 withOwners,
                 "",
                 content,
                 "",
-                release.sentAt(),
+                header.kind().sentMillis(),
                 header.isForAll());
     }
 

@@ -4,9 +4,9 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.state.QuestionDesk;
 import dev.banyan.overlay.state.Tables;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gets the version of a rollback to a member that lacks it, such as one that has just joined. The member asks a holder, which sends it a
- * {@link Release#supply}. The rollback itself then activates the version, so its order and its sender's right to start hooks apply. Any thread.
+ * {@link TransferKind.Supply}. The rollback itself then activates the version, so its order and its sender's right to start hooks apply. Any thread.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
@@ -86,15 +86,16 @@ public final class VersionSupply {
 
     /** Completes when this member has the version of a rollback, is not meant to get it, or no holder has delivered it. Never fails. */
     public CompletableFuture<Void> obtain(TransferHeader rollback, Path directory) {
-        Release release = rollback.release().orElseThrow();
-        if (release.rollbackTarget().isEmpty()) {
+        TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
+        if (kind.target().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        RollbackTarget target = release.rollbackTarget().get();
+        RollbackTarget target = kind.target().get();
         List<String> holders = new ArrayList<>(target.holders());
         holders.remove(self);
         Collections.rotate(holders, self.hashCode());
-        Request request = new Request(self, rollback.fileName(), release.version(), target.content());
+        Request request =
+                new Request(self, rollback.fileName(), kind.directory().version(), target.content());
         return obtain(rollback, directory, request, holders, 0).exceptionally(failure -> {
             // The rollback runs into the same fault, and reports it.
             LOG.debug("cannot download the version of {}", rollback.id(), failure);

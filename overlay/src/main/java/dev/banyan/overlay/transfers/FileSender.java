@@ -13,11 +13,12 @@ import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.AttributeCheck;
@@ -135,8 +136,8 @@ public final class FileSender implements ReleaseSender {
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
-        OutgoingTransfer transfer =
-                beginDirectory(name, sent.content(), sent.release().sentAt(stamp), recipients, options);
+        OutgoingTransfer transfer = beginDirectory(
+                name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);
         transfer.note(sent.notes());
         return transfer;
     }
@@ -148,9 +149,10 @@ public final class FileSender implements ReleaseSender {
         NodeId self = wiring.self();
         RecipientSet recipients =
                 selection.equals(List.of(self.name())) ? new RecipientSet(selection) : recipients(name, options);
-        Release release = Release.rollback(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
+        TransferKind kind =
+                TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, Optional.of(release), recipients, false);
+        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, Optional.empty());
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         transfer.note(notes);
@@ -163,7 +165,7 @@ public final class FileSender implements ReleaseSender {
         return beginDirectory(
                 fileName,
                 version.content(),
-                version.release(),
+                new TransferKind.Supply(version.header()),
                 new RecipientSet(List.of(member)),
                 SendOptions.defaults());
     }
@@ -235,11 +237,8 @@ public final class FileSender implements ReleaseSender {
                 FileMetadata.UNKNOWN,
                 spool.chunkBytes(),
                 stripes(most, recipients),
-                Optional.of(recipients),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(most),
-                Optional.of(stamp));
+                recipients,
+                new TransferKind.Piped(most, stamp));
         return new OutgoingTransfer(header, stream::sizeBytes, wiring);
     }
 
@@ -257,14 +256,25 @@ public final class FileSender implements ReleaseSender {
             long stamp,
             RecipientSet recipients,
             SendOptions options) {
-        TransferHeader header = header(fileName, source, traits, Optional.empty(), recipients, options.rehearsal());
-        return begin(header.sentAt(stamp), source, options);
+        TransferHeader header = header(
+                fileName, source, traits, new TransferKind.File(stamp), recipients, dryRun(options, Optional.empty()));
+        return begin(header, source, options);
     }
 
     private OutgoingTransfer beginDirectory(
-            String fileName, SourceContent source, Release release, RecipientSet recipients, SendOptions options) {
+            String fileName,
+            SourceContent source,
+            TransferKind.Directory kind,
+            RecipientSet recipients,
+            SendOptions options) {
         return begin(
-                header(fileName, source, FileMetadata.UNKNOWN, Optional.of(release), recipients, options.rehearsal()),
+                header(
+                        fileName,
+                        source,
+                        FileMetadata.UNKNOWN,
+                        kind,
+                        recipients,
+                        dryRun(options, Optional.of(kind.directory()))),
                 source,
                 options);
     }
@@ -364,34 +374,29 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
+    private static Optional<TransferKind.DryRun> dryRun(SendOptions options, Optional<DirectoryHeader> directory) {
+        return options.rehearsal() ? Optional.of(new TransferKind.DryRun(directory)) : Optional.empty();
+    }
+
     private TransferHeader header(
             String fileName,
             SourceContent source,
             FileMetadata traits,
-            Optional<Release> release,
+            TransferKind kind,
             RecipientSet recipients,
-            boolean rehearsal) {
+            Optional<TransferKind.DryRun> dryRun) {
         TransferId id = wiring.nextId();
         try {
             int stripes = stripes(source.sizeBytes(), recipients);
-            int preferred = isSentAgain(fileName, rehearsal)
+            int preferred = isSentAgain(fileName, dryRun.isPresent())
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
                     : settings.preferredChunkBytes(source.sizeBytes(), stripes);
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(),
-                    release.isPresent() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
+                    kind.isDirectory() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
-                    id,
-                    wiring.self(),
-                    fileName,
-                    source.sizeBytes(),
-                    traits,
-                    chunk,
-                    stripes,
-                    Optional.of(recipients),
-                    Optional.empty(),
-                    release);
-            return rehearsal ? header.rehearsal() : header;
+                    id, wiring.self(), fileName, source.sizeBytes(), traits, chunk, stripes, recipients, kind);
+            return dryRun.map(run -> run.headerFor(header)).orElse(header);
         } catch (IllegalArgumentException e) {
             wiring.factory().abandon(source);
             throw new OverlayException("cannot send " + source.path() + ": " + e.getMessage(), e);

@@ -16,7 +16,6 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -73,7 +72,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     /** @param number distinguishes it from an earlier run of the same transfer, which may still be closing */
-    private record Run(long number, TransferRunner runner, ReceiveCompletion completion) {}
+    private record Run(long number, TransferRunner runner, KindHandler handler, ReceiveCompletion completion) {}
 
     private final TransferWiring wiring;
     private final NodeId self;
@@ -217,17 +216,16 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
-        RunListener listener = new RunListener(header, ++runs);
+        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches.get());
+        RunListener listener = new RunListener(header, ++runs, handler);
         TransferRunner runner = wiring.factory()
                 .start(
                         listener,
                         storage.directories().reportingTo(listener.completion),
                         listener.closed,
                         parts -> createRunner(parts, core, effect.content(), listener));
-        running.put(header.id(), new Run(listener.number, runner, listener.completion));
-        if (!header.isRehearsal()) {
-            history.started(header, send != null, directoryFor(header).filter(directory -> !isSupply(header)));
-        }
+        running.put(header.id(), new Run(listener.number, runner, handler, listener.completion));
+        handler.record(send != null);
         if (send != null && send.transfer().includesSelf()) {
             rollBackHere(send.transfer());
         }
@@ -235,8 +233,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
     private TransferRunner createRunner(
             TransferRunner.Wiring parts, TransferCore core, Optional<InlineContent> content, RunListener listener) {
-        TransferHeader header = core.header();
-        Sending send = sending.get(header.id());
+        Sending send = sending.get(core.header().id());
         SourceContent file = send == null ? null : send.file();
         StreamedFile stream = send == null ? null : send.stream();
         if (file != null) {
@@ -245,40 +242,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         if (stream != null) {
             return TransferRunner.stream(parts, core, stream);
         }
-        if (header.origin().isPresent()) {
-            return fetches.get().run(parts, core);
-        }
-        Path directory = directoryFor(header).orElse(null);
-        if (directory == null) {
-            return TransferRunner.relay(parts, core, ReceiveStorage.NO_DIRECTORY);
-        }
-        if (header.isRehearsal()) {
-            return TransferRunner.rehearse(parts, core, directory);
-        }
-        if (isSupply(header)) {
-            Optional<Runnable> whenOver = releases.supply().accept(header);
-            if (whenOver.isEmpty()) {
-                return TransferRunner.relay(parts, core, "this member has not requested that version");
-            }
-            var unused = listener.settled.thenRun(whenOver.get());
-        }
-        if (header.release().isEmpty()) {
-            listener.completion.delivers(storage.files().announced(group.name(), directory, header));
-        }
-        CompletableFuture<Void> ready =
-                header.release().filter(Release::isReturn).isPresent()
-                        ? releases.supply().obtain(header, directory)
-                        : CompletableFuture.completedFuture(null);
-        return TransferRunner.receive(
-                parts,
-                core,
-                directory,
-                content,
-                CompletableFuture.allOf(wiring.factory().predecessorsClosed(header), ready));
-    }
-
-    private static boolean isSupply(TransferHeader header) {
-        return header.release().filter(Release::isSupply).isPresent();
+        return listener.handler.createRunner(
+                new KindHandler.Start(parts, core, content, listener.completion, listener.settled));
     }
 
     private void rollBackHere(OutgoingTransfer transfer) {
@@ -289,13 +254,6 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                         transfer.ownState(state).ifPresent(others -> resultsChanged(transfer, others));
                     }
                 }));
-    }
-
-    /** Empty for downloaded content, which goes to the cache, and for transfers of an earlier incarnation of this node, which are only relayed. */
-    private Optional<Path> directoryFor(TransferHeader header) {
-        return header.origin().isPresent() || header.source().name().equals(self.name())
-                ? Optional.empty()
-                : storage.directory();
     }
 
     @Override
@@ -344,12 +302,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             return;
         }
         run.completion().offerEnded();
-        TransferHeader header = run.runner().header();
-        boolean isFetched = header.origin().isPresent();
-        if (isFetched) {
-            fetches.get().ended(header, effect);
-        }
-        if (effect.mayReturn() || (isFetched && !effect.isWrongContent())) {
+        if (run.handler().ended(effect)) {
             run.runner().suspend(effect.reason());
         } else {
             run.runner().cancel(effect.reason());
@@ -424,7 +377,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
     /** Forwards the events of a runner from its event loop to the group's. */
     private final class RunListener implements TransferListener {
-        private final TransferHeader header;
+        private final KindHandler handler;
         private final TransferId id;
         private final long number;
         private final ContentSink sink;
@@ -434,11 +387,11 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         /** Completes when the runner has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-        RunListener(TransferHeader header, long number) {
-            this.header = header;
+        RunListener(TransferHeader header, long number, KindHandler handler) {
+            this.handler = handler;
             this.id = header.id();
             this.number = number;
-            this.sink = header.origin().isPresent() ? fetches.get().started(header, closed) : ContentSink.NONE;
+            this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage.hooks(), header);
         }
 
@@ -485,9 +438,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             group.later(() -> {
                 history.stateChanged(id, state, completion.isUnchanged());
                 wiring.tell((coordinator, now) -> coordinator.localState(now, id, completion.reported(state)));
-                if (header.origin().isPresent()) {
-                    fetches.get().stateChanged(header, state);
-                }
+                handler.stateChanged(state);
             });
         }
 

@@ -167,16 +167,16 @@ record TransferEntry(
                 detail,
                 outcome(),
                 results.map(known -> RecipientResults.progress(fileBytes(), known, sent)),
-                header.release().isPresent(),
+                header.kind().isDirectory(),
                 !isOver()
-                        && header.isStream()
+                        && !header.kind().announcesLength()
                         && figures.map(TransferSnapshot::growing).orElse(true),
                 hook.map(RecipientResults::told));
     }
 
     /** Size of the file; of a stream that has not ended, what this node knows of it. */
     long fileBytes() {
-        return header.isStream() ? figure(TransferSnapshot::fileBytes) : header.fileBytes();
+        return header.kind().announcesLength() ? header.fileBytes() : figure(TransferSnapshot::fileBytes);
     }
 
     private long figure(ToLongFunction<TransferSnapshot> figure) {

@@ -226,7 +226,7 @@ public final class TransferHistory {
                 header.id().source(),
                 directory.resolve(header.fileName()),
                 entry.fileBytes(),
-                header.release().isPresent());
+                header.kind().isDirectory());
         received.publish(file);
         if (!unchanged) {
             fileListeners.forEach(listener -> listener.accept(file));

@@ -68,16 +68,11 @@ final class TransferTraces {
 
     private void begin(TransferHeader header, Optional<String> toldBy) {
         TransferTracer present = tracer;
-        if (present == null || header.isRehearsal()) {
+        if (present == null || !header.kind().sendsChunks()) {
             return;
         }
         TransferTracer.Beginning beginning = new TransferTracer.Beginning(
-                node,
-                group,
-                header.id().toString(),
-                header.source().name(),
-                header.fileName(),
-                header.isStream() ? 0 : header.fileBytes());
+                node, group, header.id().toString(), header.source().name(), header.fileName(), header.bytesMin());
         synchronized (this) {
             parts.computeIfAbsent(header.id(), id -> new Own(present.begin(beginning, toldBy)));
         }
@@ -140,7 +135,7 @@ final class TransferTraces {
                 header.id().toString(),
                 header.source().name(),
                 header.fileName(),
-                header.isStream() ? 0 : header.fileBytes(),
+                header.bytesMin(),
                 0,
                 0,
                 TransferStatus.State.ENDED,
@@ -154,7 +149,7 @@ final class TransferTraces {
                 reason,
                 Optional.of(TransferStatus.Outcome.FAILED),
                 Optional.empty(),
-                header.release().isPresent(),
+                header.kind().isDirectory(),
                 false,
                 Optional.empty());
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.link.Frame;
 import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.NodeId;
@@ -31,7 +33,9 @@ class BulkCodecTest {
             (CHUNKS - 1) * 16_384L + 5,
             FileMetadata.UNKNOWN,
             16_384,
-            1);
+            1,
+            RecipientSet.ALL,
+            TransferKind.File.UNORDERED);
     private final BulkCodec codec = new BulkCodec(HEADER);
 
     @Test

@@ -10,8 +10,10 @@ import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -41,7 +43,9 @@ class ChunkWritesTest {
             4 * CHUNK_BYTES,
             FileMetadata.UNKNOWN,
             CHUNK_BYTES,
-            1);
+            1,
+            RecipientSet.ALL,
+            TransferKind.File.UNORDERED);
     private final Pages pages = new Pages(header);
 
     @TempDir

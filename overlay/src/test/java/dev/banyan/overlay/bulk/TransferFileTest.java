@@ -10,8 +10,10 @@ import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -36,7 +38,9 @@ class TransferFileTest {
             FILE_BYTES,
             FileMetadata.UNKNOWN,
             CHUNK_BYTES,
-            1);
+            1,
+            RecipientSet.ALL,
+            TransferKind.File.UNORDERED);
     private final Pages pages = new Pages(header);
 
     @TempDir

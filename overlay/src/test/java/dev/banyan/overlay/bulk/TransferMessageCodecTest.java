@@ -12,12 +12,14 @@ import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.actor.MessageCodecContract;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
@@ -47,14 +49,24 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 1 << 20,
                                 new FileMetadata(0640, 1_700_000_000_123_456_789L),
                                 1 << 16,
-                                4),
+                                4,
+                                RecipientSet.ALL,
+                                TransferKind.File.UNORDERED),
                         true,
                         false,
                         new TransferLimit(3, 7_000),
                         Optional.empty()),
                 new TransferMessage.Announce(
-                        new TransferHeader(ID, SOURCE, "motd", 3, FileMetadata.UNKNOWN, 1 << 14, 1)
-                                .sentAt(1_700_000_000_000L),
+                        new TransferHeader(
+                                ID,
+                                SOURCE,
+                                "motd",
+                                3,
+                                FileMetadata.UNKNOWN,
+                                1 << 14,
+                                1,
+                                RecipientSet.ALL,
+                                new TransferKind.File(1_700_000_000_000L)),
                         false,
                         true,
                         TransferLimit.NONE,
@@ -68,15 +80,24 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 FileMetadata.UNKNOWN,
                                 1 << 16,
                                 4,
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(new Release(1, "0123456789abcdef".repeat(4), 700, 2, true))),
+                                RecipientSet.ALL,
+                                new TransferKind.Release(
+                                        new DirectoryHeader(1, "0123456789abcdef".repeat(4), 700, 2, true), 0)),
                         true,
                         false,
                         TransferLimit.NONE,
                         Optional.empty()),
                 new TransferMessage.Announce(
-                                new TransferHeader(ID, SOURCE, "traced", 0, FileMetadata.UNKNOWN, 1 << 14, 1),
+                                new TransferHeader(
+                                        ID,
+                                        SOURCE,
+                                        "traced",
+                                        0,
+                                        FileMetadata.UNKNOWN,
+                                        1 << 14,
+                                        1,
+                                        RecipientSet.ALL,
+                                        TransferKind.File.UNORDERED),
                                 true,
                                 false,
                                 TransferLimit.NONE,
@@ -124,7 +145,16 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
     @Test
     void refusesAHeaderWithAPathInItsFileName() {
         byte[] bytes = codec.encode(new TransferMessage.Announce(
-                new TransferHeader(ID, SOURCE, "XXetc", 1 << 20, FileMetadata.UNKNOWN, 1 << 16, 4),
+                new TransferHeader(
+                        ID,
+                        SOURCE,
+                        "XXetc",
+                        1 << 20,
+                        FileMetadata.UNKNOWN,
+                        1 << 16,
+                        4,
+                        RecipientSet.ALL,
+                        TransferKind.File.UNORDERED),
                 true,
                 false,
                 TransferLimit.NONE,
@@ -137,7 +167,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
 
     @Test
     void refusesAnAnnouncementWithContentOfNoBytes() {
-        TransferHeader header = new TransferHeader(ID, SOURCE, "motd", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
+        TransferHeader header = new TransferHeader(
+                ID, SOURCE, "motd", 1, FileMetadata.UNKNOWN, 1 << 14, 1, RecipientSet.ALL, TransferKind.File.UNORDERED);
         byte[] bytes = codec.encode(new TransferMessage.Announce(
                 header, false, true, TransferLimit.NONE, Optional.of(new InlineContent(new byte[] {77}))));
         String text = new String(bytes, StandardCharsets.ISO_8859_1);

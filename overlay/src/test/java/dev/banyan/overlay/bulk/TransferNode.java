@@ -16,9 +16,11 @@ import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.overlay.link.EmulatedNetwork;
@@ -112,7 +114,9 @@ final class TransferNode implements TransferListener {
                 source.sizeBytes(),
                 source.traits(),
                 chunkBytes,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         runner = TransferRunner.send(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), source);
         return header;
     }
@@ -142,10 +146,8 @@ final class TransferNode implements TransferListener {
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 1,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(mostBytes));
+                RecipientSet.ALL,
+                new TransferKind.Piped(mostBytes, 0));
         runner = TransferRunner.stream(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), file);
         return new Streamed(file, header);
     }

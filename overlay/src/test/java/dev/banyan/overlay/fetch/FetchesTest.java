@@ -14,8 +14,10 @@ import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.transfers.FakeGroup;
@@ -49,8 +51,8 @@ class FetchesTest {
             FileMetadata.UNKNOWN,
             TransferHeader.CHUNK_BYTES_MIN,
             1,
-            Optional.empty(),
-            Optional.of(new OriginFetch(KEY, 1)));
+            RecipientSet.ALL,
+            new TransferKind.Fetched(new OriginFetch(KEY, 1)));
 
     private final FakeGroup group = new FakeGroup();
     private final CompletableFuture<Void> transferClosed = new CompletableFuture<>();

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +62,15 @@ class HooksTest {
 
     private Hooks.Owed arrives(String name, String content) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileMetadata.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers),
+                BUILD,
+                name,
+                1,
+                FileMetadata.UNKNOWN,
+                1 << 14,
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         assertThat(hooks.areStartedBy(header)).isTrue();
         Path fresh = Files.writeString(directory.resolve("fresh"), content);
         Hooks.Owed owed = hooks.owe(header, target(name), fresh, "", false);
@@ -156,7 +166,15 @@ class HooksTest {
 
     private Hooks.Owed sameAgain(String name) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, name, 1, FileMetadata.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers),
+                BUILD,
+                name,
+                1,
+                FileMetadata.UNKNOWN,
+                1 << 14,
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         return hooks.owe(header, target(name), target(name), "", true);
     }
 
@@ -218,7 +236,15 @@ class HooksTest {
 
     private Hooks.Owed versionArrives(String version) throws IOException {
         TransferHeader header = new TransferHeader(
-                new TransferId("build", 7, ++transfers), BUILD, "app", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
+                new TransferId("build", 7, ++transfers),
+                BUILD,
+                "app",
+                1,
+                FileMetadata.UNKNOWN,
+                1 << 14,
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         Path files = Files.createDirectory(target(version));
         Hooks.Owed owed = hooks.owe(header, target("app"), files, version, false);
         Files.deleteIfExists(target("app"));

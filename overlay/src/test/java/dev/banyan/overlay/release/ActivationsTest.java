@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.ReleaseClock;
 import dev.banyan.overlay.release.core.VersionId;
@@ -62,7 +63,7 @@ class ActivationsTest {
 
     private Activation rollBack(VersionId id, long sentMillis) throws IOException {
         RollbackTarget target = new RollbackTarget(id.content(), List.of(), false, List.of());
-        receiver().rollBack(in, Passage.header("app", 0, Release.rollback(id.manifest(), target, sentMillis)));
+        receiver().rollBack(in, Passage.header("app", 0, TransferKind.Rollback.to(id.manifest(), target, sentMillis)));
         return activations.get(activations.size() - 1);
     }
 
@@ -105,7 +106,7 @@ class ActivationsTest {
             for (int chunk : seed == 0 ? passage.chunks(0).stream().sorted().toList() : passage.chunks(seed)) {
                 passage.bring(chunk, store);
             }
-            store.finish(passage.header.traits(), CommitListener.UNHEARD);
+            store.finish(passage.header.metadata(), CommitListener.UNHEARD);
             store.close();
             StoredVersion version = new Versions(member.resolve("app"), FileOpener.SYSTEM).get(1);
             assertThat(Integrity.damage(version, FileOpener.SYSTEM)).isEmpty();
@@ -169,11 +170,13 @@ class ActivationsTest {
         passage.complete(in);
         Files.writeString(in.resolve("app/app.log"), "order 17");
 
-        IncomingFile again = IncomingFile.resume(in, passage.header, receiver(), FileOpener.SYSTEM);
+        IncomingFile again = Destination.of(in, passage.header, receiver(), FileOpener.SYSTEM)
+                .open(true);
         assertThat(again.standing()).isPresent();
         again.discard();
         Files.writeString(current(), "edited");
-        assertThatThrownBy(() -> IncomingFile.resume(in, passage.header, receiver(), FileOpener.SYSTEM))
+        assertThatThrownBy(() -> Destination.of(in, passage.header, receiver(), FileOpener.SYSTEM)
+                        .open(true))
                 .hasMessageContaining("was received earlier");
 
         assertThat(activations).extracting(Activation::change).containsExactly(Activation.Change.REPEAT);

@@ -97,7 +97,7 @@ class DeathWhileReceivingTest {
                 passage.bring(index, store);
                 store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
             }
-            store.finish(passage.header.traits(), CommitListener.UNHEARD);
+            store.finish(passage.header.metadata(), CommitListener.UNHEARD);
             return true;
         } catch (Killed e) {
             return false;
@@ -161,7 +161,7 @@ class DeathWhileReceivingTest {
             store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
         }
         opener.count();
-        assertThatThrownBy(() -> store.finish(passage.header.traits(), CommitListener.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.UNHEARD))
                 .isInstanceOf(Killed.class);
         store.close();
 
@@ -172,7 +172,7 @@ class DeathWhileReceivingTest {
             next.read(passage.header.chunkOffset(index), passage.header.chunkLength(index), chunk);
             assertThat(chunk).isEqualTo(passage.chunk(index));
         }
-        next.finish(passage.header.traits(), CommitListener.UNHEARD);
+        next.finish(passage.header.metadata(), CommitListener.UNHEARD);
         next.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));

@@ -34,7 +34,7 @@ class DirectoryPassageTest {
             passage.bring(index, store);
             assertThat(in.resolve("app")).doesNotExist();
         }
-        store.finish(passage.header.traits(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
         // Late members get it from here.

@@ -8,11 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.Release;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -155,14 +156,15 @@ class HostileManifestTest {
     private void receive(byte[] table) throws StoreException {
         String version = HexFormat.of().formatHex(Digests.ofAll(List.of(table)));
         long length = Math.max(1, table.length);
-        TransferHeader header = Passage.header("app", length, new Release(Release.FORMAT, version, length, 0, false));
-        IncomingFile store = IncomingFile.resume(in, header, Passage.receiver(FileOpener.SYSTEM), FileOpener.SYSTEM);
+        TransferHeader header = Passage.header("app", length, DirectoryHeader.of(version, length, 0, false));
+        IncomingFile store = Destination.of(in, header, Passage.receiver(FileOpener.SYSTEM), FileOpener.SYSTEM)
+                .open(true);
         try {
             ByteBuf bytes = Unpooled.wrappedBuffer(table.length == 0 ? new byte[1] : table);
             for (int index = 0; index < header.chunkCount(); index++) {
                 store.write(header.chunkOffset(index), bytes.readSlice(header.chunkLength(index)));
             }
-            store.finish(header.traits(), CommitListener.UNHEARD);
+            store.finish(header.metadata(), CommitListener.UNHEARD);
         } finally {
             store.discard();
         }
@@ -199,8 +201,9 @@ class HostileManifestTest {
         byte[] other = bytes(List.of(ROOT, entry(FILE, "b", "")));
         String version = HexFormat.of().formatHex(Digests.ofAll(List.of(right)));
         TransferHeader header =
-                Passage.header("app", right.length, new Release(Release.FORMAT, version, right.length, 0, false));
-        IncomingFile store = IncomingFile.resume(in, header, Passage.receiver(FileOpener.SYSTEM), FileOpener.SYSTEM);
+                Passage.header("app", right.length, DirectoryHeader.of(version, right.length, 0, false));
+        IncomingFile store = Destination.of(in, header, Passage.receiver(FileOpener.SYSTEM), FileOpener.SYSTEM)
+                .open(true);
         store.write(0, Unpooled.wrappedBuffer(right));
 
         assertThatThrownBy(() -> store.write(0, Unpooled.wrappedBuffer(other)))
@@ -208,7 +211,7 @@ class HostileManifestTest {
                 .hasMessageContaining("a different manifest for the same version");
 
         store.write(0, Unpooled.wrappedBuffer(right));
-        store.finish(header.traits(), CommitListener.UNHEARD);
+        store.finish(header.metadata(), CommitListener.UNHEARD);
         store.close();
         assertThat(in.resolve("app").resolve("a")).exists();
     }

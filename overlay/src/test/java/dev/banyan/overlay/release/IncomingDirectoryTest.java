@@ -64,7 +64,7 @@ class IncomingDirectoryTest {
         IncomingFile store = passage.open(in, measuring);
         bringAllButTheTable(passage, store);
         passage.bring(0, store);
-        store.finish(passage.header.traits(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
         store.close();
 
         assertThat(peak.get()).isBetween((long) FILES * FILE_BYTES, FILES * FILE_BYTES + 2_000_000L);

@@ -1,13 +1,17 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.Destination;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -20,7 +24,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /** A directory on its way from a source to one receiver, without a network: chunks come in any order. */
@@ -53,15 +56,19 @@ final class Passage {
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
         SentDirectory sent = SentDirectory.open(directory, List.of(), List.of(), withOwners, keepVersions, table);
-        return new Passage(sent, header(name, sent.content().sizeBytes(), sent.release()));
+        return new Passage(sent, header(name, sent.content().sizeBytes(), sent.header()));
     }
 
     /** The same, sent at that time. */
     Passage sentAt(long millis) {
-        return new Passage(sent, header.withRelease(Optional.of(sent.release().sentAt(millis))));
+        return new Passage(sent, header.as(header.fileName(), new TransferKind.Release(sent.header(), millis)));
     }
 
-    static TransferHeader header(String name, long bytes, dev.banyan.overlay.bulk.transfer.Release release) {
+    static TransferHeader header(String name, long bytes, DirectoryHeader directory) {
+        return header(name, bytes, new TransferKind.Release(directory, 0));
+    }
+
+    static TransferHeader header(String name, long bytes, TransferKind kind) {
         return new TransferHeader(
                 new TransferId(SOURCE.name(), SOURCE.incarnation(), ++transfers),
                 SOURCE,
@@ -70,9 +77,8 @@ final class Passage {
                 FileMetadata.UNKNOWN,
                 CHUNK_BYTES,
                 1,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(release));
+                RecipientSet.ALL,
+                kind);
     }
 
     static ReceivedDirectories receiver(FileOpener opener) {
@@ -80,7 +86,8 @@ final class Passage {
     }
 
     IncomingFile open(Path receiveDirectory, FileOpener opener) throws StoreException {
-        return IncomingFile.resume(receiveDirectory, header, receiver(opener), opener);
+        return Destination.of(receiveDirectory, header, receiver(opener), opener)
+                .open(true);
     }
 
     /** All chunks, in an order of that seed. */
@@ -112,14 +119,15 @@ final class Passage {
     void completeWithOwners(Path receiveDirectory) throws StoreException {
         DirectoryStore directories =
                 new ReceivedDirectories(true, FileOpener.SYSTEM, InstantSource.system(), later -> {});
-        complete(IncomingFile.resume(receiveDirectory, header, directories, FileOpener.SYSTEM));
+        complete(Destination.of(receiveDirectory, header, directories, FileOpener.SYSTEM)
+                .open(true));
     }
 
     void complete(IncomingFile store) throws StoreException {
         for (int index : chunks(1)) {
             bring(index, store);
         }
-        store.finish(header.traits(), CommitListener.UNHEARD);
+        store.finish(header.metadata(), CommitListener.UNHEARD);
         store.close();
     }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.ReceivedFiles.Delivery;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
@@ -43,8 +45,16 @@ class ReceivedFilesTest {
 
     private Delivery announce(String group, String sender, long millis) {
         TransferHeader header = new TransferHeader(
-                new TransferId(sender, 1, 1), new NodeId(sender, 1, "h:1"), "f", 1, FileMetadata.UNKNOWN, 1 << 14, 1);
-        return files.announced(group, in, header.sentAt(millis));
+                new TransferId(sender, 1, 1),
+                new NodeId(sender, 1, "h:1"),
+                "f",
+                1,
+                FileMetadata.UNKNOWN,
+                1 << 14,
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
+        return files.announced(group, in, header.as(header.fileName(), new TransferKind.File(millis)));
     }
 
     private void finish(Delivery delivery, String content) throws IOException {

@@ -8,8 +8,8 @@ import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
-import dev.banyan.overlay.bulk.transfer.Release;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -99,7 +99,7 @@ class VersionsTest {
 
     @Test
     void aNewerFormatIsRefused() {
-        Release newer = new Release(Release.FORMAT + 1, "0".repeat(64), 10, 0, false);
+        DirectoryHeader newer = new DirectoryHeader(DirectoryHeader.FORMAT + 1, "0".repeat(64), 10, 0, false);
 
         assertThatThrownBy(() -> Passage.receiver(FileOpener.SYSTEM)
                         .require(in.resolve("app"), Passage.header("app", 10, newer)))
@@ -283,7 +283,7 @@ class VersionsTest {
             passage.bring(index, store);
         }
         passage.bring(0, store);
-        store.finish(passage.header.traits(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
         store.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(app));
@@ -301,7 +301,7 @@ class VersionsTest {
             Files.delete(all.filter(path -> path.endsWith("file")).findFirst().orElseThrow());
         }
 
-        assertThatThrownBy(() -> store.finish(passage.header.traits(), CommitListener.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.UNHEARD))
                 .hasMessageContaining("was removed by another program");
         store.discard();
         assertThat(in.resolve("app")).doesNotExist();

@@ -14,8 +14,10 @@ import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.tree.config.Section;
@@ -38,7 +40,9 @@ class TransferHistoryTest {
             1 << 20,
             FileMetadata.UNKNOWN,
             TransferHeader.CHUNK_BYTES_MIN,
-            1);
+            1,
+            RecipientSet.ALL,
+            TransferKind.File.UNORDERED);
 
     private long nanos;
     private final TransferHistory history =

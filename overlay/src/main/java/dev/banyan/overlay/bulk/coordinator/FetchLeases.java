@@ -198,7 +198,7 @@ final class FetchLeases {
     }
 
     private static long grantOf(TransferRecord offer) {
-        return offer.header.origin().map(OriginFetch::grant).orElse(0L);
+        return offer.header.kind().leaseEpoch();
     }
 
     /** The highest number of a fetch of the content that is known here; 0 if there is none. */

@@ -11,10 +11,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The transfers that one node takes part in, and the last that are over: late word of such a one does not begin it again. */
+/** The active transfers that a node knows, and the most recently ended ones, so that a late announcement does not restart them. */
 final class KnownTransfers {
-    /** Most transfers of fetched content that a node knows of. It takes part in those alone that its clients want. */
-    static final int FETCHED_MAX = 256;
+    /** A node tracks this many downloads, but receives only those that its clients request. */
+    private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
+
+    /**
+     * A limit on concurrent transfers. Downloads have their own, so that they cannot crowd out sends.
+     *
+     * @param name identifies the limit in messages
+     */
+    record Quota(int max, String name) {}
+
+    private final Quota sends;
 
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -28,6 +37,7 @@ final class KnownTransfers {
     KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
+        this.sends = new Quota(settings.transfersMax(), "banyan.bulk.max-transfers");
     }
 
     /** Null if this node takes no part in it, or no more. */
@@ -54,10 +64,7 @@ final class KnownTransfers {
     TransferRecord fetched(String key) {
         TransferRecord newest = null;
         for (TransferRecord share : shares.values()) {
-            boolean isOfKey = share.header
-                    .origin()
-                    .filter(fetch -> fetch.key().equals(key))
-                    .isPresent();
+            boolean isOfKey = share.header.kind().cacheKey().filter(key::equals).isPresent();
             if (isOfKey && (newest == null || share.header.supersedes(newest.header))) {
                 newest = share;
             }
@@ -65,27 +72,30 @@ final class KnownTransfers {
         return newest;
     }
 
-    /** @param fetched whether those of fetched content are counted, or those of files */
-    int count(boolean fetched) {
+    List<Quota> quotas() {
+        return List.of(sends, DOWNLOADS);
+    }
+
+    Quota quotaOf(TransferHeader header) {
+        return header.isOpen() ? DOWNLOADS : sends;
+    }
+
+    /** The number of transfers that count against a quota. */
+    int count(Quota quota) {
         int count = 0;
         for (TransferRecord share : shares.values()) {
-            count += share.header.origin().isPresent() == fetched ? 1 : 0;
+            count += quotaOf(share.header).equals(quota) ? 1 : 0;
         }
         return count;
     }
 
-    /** Why there is no room for that one; empty if there is. */
+    /** The reason to reject another transfer; empty if its quota has room. */
     Optional<String> noRoom(TransferHeader header) {
-        boolean fetched = header.origin().isPresent();
-        int known = count(fetched);
-        if (known < (fetched ? FETCHED_MAX : settings.transfersMax())) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                fetched
-                        ? "this node has reached its limit of " + known + " concurrent downloads"
-                        : "this node has reached its limit of " + known
-                                + " concurrent transfers (banyan.bulk.max-transfers)");
+        Quota quota = quotaOf(header);
+        int known = count(quota);
+        return known < quota.max()
+                ? Optional.empty()
+                : Optional.of("this node already has " + known + " concurrent transfers (" + quota.name() + ")");
     }
 
     TransferRecord add(TransferHeader header, TransferLimit limit) {

@@ -46,12 +46,12 @@ final class Lifecycle {
             refuse(header.id(), "it was already started");
             return;
         }
-        if (header.origin().isPresent() && transfers.newerThan(header) != null) {
+        if (header.isOpen() && transfers.newerThan(header) != null) {
             refuse(header.id(), "another member is already downloading it");
             return;
         }
         Optional<TransferRecord> later = transfers.all().stream()
-                .filter(share -> share.header.obsoletes(header) || isOvertaken(header, share.header))
+                .filter(share -> share.header.obsoletes(header) || header.isOvertakenBy(share.header))
                 .findFirst();
         if (later.isPresent()) {
             refuse(header.id(), supersededBy(later.get().header));
@@ -69,40 +69,34 @@ final class Lifecycle {
         }
     }
 
-    /** Piped input gets its ID only with its first chunk, so it must not end a file that this node has sent in the meantime. */
-    private static boolean isOvertaken(TransferHeader file, TransferHeader other) {
-        return file.release().isEmpty()
-                && other.release().isEmpty()
-                && file.supersedes(other)
-                && other.stamp().isAfter(file.stamp());
-    }
-
     /**
      * What all have and is only still on offer to late members leaves half of the places to what is new, since no other source could make
      * room for its own. All sources see the transfers in one order, and only those in front go: the more, the fewer places are left.
      */
     void makeRoom() {
-        makeRoom(false, settings.transfersMax(), "half of banyan.bulk.max-transfers");
-        makeRoom(true, KnownTransfers.FETCHED_MAX, "half of the limit for downloads");
+        for (KnownTransfers.Quota quota : transfers.quotas()) {
+            makeRoom(quota);
+        }
     }
 
-    private void makeRoom(boolean fetched, int most, String bound) {
-        int known = transfers.count(fetched);
+    private void makeRoom(KnownTransfers.Quota quota) {
+        int most = quota.max();
+        int known = transfers.count(quota);
         int offersMax = (most + 1) / 2;
         if (known <= offersMax) {
             return;
         }
-        // Of a full table any: those in front may all be under way.
+        // When the quota is exhausted, any offer may go, because those in front may all still be running.
         int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
         for (TransferRecord share : List.copyOf(transfers.all())) {
-            if (share.header.origin().isPresent() != fetched) {
+            if (!transfers.quotaOf(share.header).equals(quota)) {
                 continue;
             }
-            if (front > 0 && transfers.count(fetched) > offersMax && share.isOnlyOnOffer()) {
+            if (front > 0 && transfers.count(quota) > offersMax && share.isOnlyOnOffer()) {
                 withdraw(
                         share,
-                        "no longer offered to late members: more than " + offersMax + " transfers are active (" + bound
-                                + ")");
+                        "no longer offered to late members: more than " + offersMax + " transfers are active (half of "
+                                + quota.name() + ")");
             }
             front--;
         }
@@ -113,15 +107,10 @@ final class Lifecycle {
      * reject, and an offer, which could reach late members after the newer file.
      */
     void withdrawFor(TransferHeader newer) {
-        if (newer.origin().isPresent()) {
-            return;
-        }
+
         for (TransferRecord share : List.copyOf(transfers.all())) {
             TransferHeader header = share.header;
-            boolean competes = header.origin().isEmpty()
-                    && header.fileName().equals(newer.fileName())
-                    && header.takers().overlap(newer.takers())
-                    && !header.stamp().isAfter(newer.stamp());
+            boolean competes = header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
             if (competes && share.isOnlyOnOffer()) {
                 withdraw(
                         share,
@@ -134,7 +123,7 @@ final class Lifecycle {
     }
 
     private static String supersededBy(TransferHeader later) {
-        return "superseded by a later " + (later.release().isPresent() ? "release or rollback" : "send") + " ("
+        return "superseded by a later " + (later.kind().isDirectory() ? "release or rollback" : "send") + " ("
                 + later.id() + ")";
     }
 
@@ -233,13 +222,12 @@ final class Lifecycle {
     void endSuperseded(TransferHeader header) {
         for (TransferRecord share : List.copyOf(transfers.all())) {
             if (header.supersedes(share.header)) {
-                String reason = header.origin().isPresent()
+                String reason = header.isOpen()
                         ? "another member took over the download"
                         : "superseded by a newer " + header.fileName();
                 transfers.end(new TransferMessage.Ended(share.header.id(), reason, false));
                 // Copies are named after the size too.
-                boolean isTaken =
-                        header.origin().isPresent() || !share.isSource && header.isTakenBy(neighbourhood.self);
+                boolean isTaken = header.isOpen() || (!share.isSource && header.involves(neighbourhood.self));
                 boolean goesOn = isTaken && header.fileKey().equals(share.header.fileKey());
                 ended(share, reason, goesOn, Optional.empty());
             }

@@ -66,7 +66,7 @@ final class MemberTracker {
             return all;
         }
         NavigableMap<NodeId, RosterMember> takers = new TreeMap<>(all);
-        takers.keySet().removeIf(member -> !share.isTakenBy(member));
+        takers.keySet().removeIf(member -> !share.involves(member));
         return takers;
     }
 
@@ -230,7 +230,7 @@ final class MemberTracker {
     /** A member that went before a transfer began does not count among its members. */
     private void tell(TransferRecord share, NodeId member, MemberState state) {
         boolean isMember = !state.isFinal() || share.results.knows(member);
-        if (isMember && share.isTakenBy(member)) {
+        if (isMember && share.involves(member)) {
             share.results.merge(new ResultEntry(member, 0, state), nowNanos);
         }
     }

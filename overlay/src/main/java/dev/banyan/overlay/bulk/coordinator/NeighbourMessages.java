@@ -166,7 +166,7 @@ final class NeighbourMessages {
         @Override
         public void takersJoined(TransferMessage.TakersJoined message) {
             TransferRecord share = transfers.get(message.id());
-            if (share != null && role == LinkRole.CHILD && share.header.origin().isPresent()) {
+            if (share != null && role == LinkRole.CHILD && share.header.isOpen()) {
                 lifecycle.joined(share, message.members());
             }
         }

@@ -56,8 +56,8 @@ final class ResultReports {
         this.self = self;
         this.header = header;
         this.isSource = header.source().equals(self);
-        this.takes = header.isTakenBy(self);
-        this.grows = isSource && header.grows();
+        this.takes = header.involves(self);
+        this.grows = isSource && !header.kind().isCompleteAtStart();
         this.ownUnreported = takes;
         this.settings = settings;
         this.changed = changed;
@@ -281,7 +281,7 @@ final class ResultReports {
 
     /** What is known here of all members. */
     TransferOutcome outcome() {
-        return results.outcome(header.id(), header.takers(), isComplete(), sourceFailure);
+        return results.outcome(header.id(), header.recipients(), isComplete(), sourceFailure);
     }
 
     /** Whether a member has found no room among the results; tells it once. */

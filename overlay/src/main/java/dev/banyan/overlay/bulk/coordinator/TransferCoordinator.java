@@ -36,11 +36,11 @@ public final class TransferCoordinator {
         PEER_AT_FAULT
     }
 
-    /** Something to tell a directory, kept until the thread of its group comes to it. */
+    /** An input for the coordinator, queued until the group's event loop runs it. */
     @FunctionalInterface
     public interface Call {
         /** Passes one input to the coordinator and returns the effects that the shell must run, in order. */
-        List<CoordinatorEffect> on(TransferCoordinator directory, long nowNanos);
+        List<CoordinatorEffect> on(TransferCoordinator coordinator, long nowNanos);
     }
 
     private final CoordinatorSettings settings;
@@ -168,7 +168,7 @@ public final class TransferCoordinator {
         TransferRecord share = transfers.get(id);
         if (share != null) {
             share.results.own(state);
-            share.header.origin().ifPresent(fetch -> claims.came(fetch.key(), nowNanos));
+            share.header.kind().cacheKey().ifPresent(key -> claims.came(key, nowNanos));
         }
         return update(nowNanos);
     }
@@ -393,7 +393,7 @@ public final class TransferCoordinator {
         }
     }
 
-    /** When the directory wants a Tick at the latest, or {@link TreeProtocol#NEVER}. */
+    /** The latest time for the next {@link #tick}, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
         wake = Math.min(wake, claims.nextWakeNanos(nowNanos));

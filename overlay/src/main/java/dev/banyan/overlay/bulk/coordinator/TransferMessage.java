@@ -9,7 +9,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** What directories of tree neighbours say to each other over the tree link; reliable and in order while it is open. */
+/** Messages between the coordinators of tree neighbours. Delivery is reliable and ordered while the tree link is open. */
 public sealed interface TransferMessage {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     void accept(Visitor visitor);

@@ -7,7 +7,6 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +15,8 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One transfer in the directory of one node. */
+/** The coordinator's state of one transfer on one node. */
 final class TransferRecord {
-    private static final Duration FETCHED_KEEP_MIN = Duration.ofSeconds(10);
 
     final TransferHeader header;
     final boolean isSource;
@@ -107,7 +105,7 @@ final class TransferRecord {
         this.neighbourhood = neighbourhood;
         this.header = header;
         this.isSource = header.source().equals(neighbourhood.self);
-        this.takesPart = header.isTakenBy(neighbourhood.self);
+        this.takesPart = header.involves(neighbourhood.self);
         this.limit = limit;
         this.settings = settings;
         this.results = new ResultReports(neighbourhood.self, header, settings, changed);
@@ -133,8 +131,8 @@ final class TransferRecord {
     }
 
     /** Whether that member is to have the file, or is its source; at the root, which hears of all that ask. */
-    boolean isTakenBy(NodeId member) {
-        return header.isTakenBy(member) || joined.contains(member);
+    boolean involves(NodeId member) {
+        return header.involves(member) || joined.contains(member);
     }
 
     /** Tells a neighbour of the transfer. */
@@ -252,7 +250,7 @@ final class TransferRecord {
 
     /** Dials those that this node dials, if they are due; the address is empty for the parent in the group's tree. */
     void dial(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
-        boolean neighboursTake = header.origin().isEmpty();
+        boolean neighboursTake = !header.isOpen();
         if (neighboursTake) {
             partners.keySet().forEach(peer -> dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty())));
         }
@@ -276,12 +274,11 @@ final class TransferRecord {
 
     /** A node that has the whole file dials only a parent that may lack some of it. */
     private boolean dials(NodeId peer) {
-        boolean asks = header.origin().isPresent();
-        if (!takesPart || !asks && !header.isTakenBy(peer)) {
+        if (!takesPart || !(header.isOpen() || header.involves(peer))) {
             return false;
         }
         Partner partner = partners.get(peer);
-        if (partner == null || asks) {
+        if (partner == null || header.isOpen()) {
             return plannedParents.containsKey(peer) && !results.hasFile();
         }
         boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
@@ -350,13 +347,8 @@ final class TransferRecord {
         }
     }
 
-    /** Nobody takes fetched content before it was announced, so it needs some time in any case. */
     private long keepNanos() {
-        if (header.isRehearsal()) {
-            return 0;
-        }
-        Duration least = header.origin().isPresent() ? FETCHED_KEEP_MIN : Duration.ZERO;
-        return Math.max(settings.keep().toNanos(), least.toNanos());
+        return header.kind().offerTime(settings.keep()).toNanos();
     }
 
     /**
@@ -386,8 +378,7 @@ final class TransferRecord {
 
     /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
     private long deadlineNanos() {
-        boolean isOffered =
-                !isSource && idleNanos != TreeProtocol.NEVER && header.origin().isEmpty();
+        boolean isOffered = !isSource && idleNanos != TreeProtocol.NEVER && !header.isOpen();
         return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
     }
 
@@ -395,7 +386,7 @@ final class TransferRecord {
     boolean isOnlyOnOffer() {
         return isSource
                 ? results.isComplete()
-                : endNanos != TreeProtocol.NEVER && header.origin().isEmpty() && !results.isUnderWay();
+                : endNanos != TreeProtocol.NEVER && !header.isOpen() && !results.isUnderWay();
     }
 
     /** The last word of it, if its time is over. */

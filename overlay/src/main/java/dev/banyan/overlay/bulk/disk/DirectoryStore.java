@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** What {@link IncomingFile} needs to know of directories, whose form others define. Blocking; any thread. */
+/** Stores the versions of received directories. The release package implements it. Blocking; any thread. */
 public interface DirectoryStore {
-    /** Takes no directory. */
+    /** Rejects every directory. */
     DirectoryStore NONE = new DirectoryStore() {
         @Override
         public void require(Path target, TransferHeader header) throws StoreException {
@@ -18,12 +18,12 @@ public interface DirectoryStore {
         }
 
         @Override
-        public Optional<SourceContent> standing(Path target, TransferHeader header) {
+        public Optional<SourceContent> existing(Path target, TransferHeader header) {
             return Optional.empty();
         }
 
         @Override
-        public Optional<SourceContent> former(Path target) {
+        public Optional<SourceContent> previous(Path target) {
             return Optional.empty();
         }
 
@@ -35,17 +35,17 @@ public interface DirectoryStore {
     };
 
     /**
-     * Refuses a name that a directory cannot have there, and what this node cannot unpack.
+     * Fails if the directory cannot have this name, or if this node cannot unpack it.
      *
-     * @param target where it is to appear
+     * @param target the path that the directory will have
      */
     void require(Path target, TransferHeader header) throws StoreException;
 
-    /** What is there of this version of the directory, if anything is. Becomes the present version when it is kept. */
-    Optional<SourceContent> standing(Path target, TransferHeader header);
+    /** Opens the stored copy of the incoming version, if there is one. Keeping it makes it current. */
+    Optional<SourceContent> existing(Path target, TransferHeader header);
 
-    /** The version that has the name now, as the stream it came in; empty if none has it. */
-    Optional<SourceContent> former(Path target) throws IOException;
+    /** Opens the current version as the stream in which it arrived; empty if there is none. */
+    Optional<SourceContent> previous(Path target) throws IOException;
 
     /** The failure to report when a directory does not fit; may add what takes the space. */
     default StoreException diskFull(Path target, long neededBytes, StoreException failure) {
@@ -53,11 +53,11 @@ public interface DirectoryStore {
     }
 
     /**
-     * Takes a directory, or goes on with one.
+     * Starts or resumes the reception of a directory.
      *
-     * @param tree directory that is nobody else's, for what can be placed; need not exist
-     * @param stream for what cannot; stays with the caller
-     * @param there chunks that were written before, it is said
+     * @param tree private directory for the unpacked files; need not exist
+     * @param stream buffers chunks that arrive before the manifest; the caller closes it
+     * @param there chunks that the resume file claims, not yet verified
      */
     DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
             throws IOException;

@@ -44,7 +44,7 @@ public final class ExistingFile {
                 return Optional.empty();
             }
             long bytes = Files.size(target);
-            if (bytes > header.fileBytes() || bytes < header.fileBytes() && !header.isStream()) {
+            if (bytes > header.fileBytes() || bytes < header.bytesMin()) {
                 return Optional.empty();
             }
             int chunkCount = (int) ((bytes + header.chunkBytes() - 1) / header.chunkBytes());

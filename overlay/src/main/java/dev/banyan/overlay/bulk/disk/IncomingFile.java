@@ -133,51 +133,24 @@ public final class IncomingFile implements ChunkFile {
      * file wrote ({@link #earlier}). Only what is missing must have room. What cannot be taken up is overwritten, with a line in the log
      * that says why. A copy that somebody else writes is left alone: this one begins anew beside it.
      *
-     * @param directories takes what is a directory
-     * @throws StoreException with the reason; what was there is left as it was then, nothing else
+     * @param destination whose target has been checked
+     * @throws StoreException with the reason; an earlier partial copy is then left unchanged
      */
-    public static IncomingFile resume(
-            Path directory, TransferHeader header, DirectoryStore directories, FileOpener opener)
-            throws StoreException {
-        requirePlace(directory, header, directories);
-        if (header.release().isPresent()) {
-            PartialCopyCleaner.removeOthers(directory, header);
-        }
-        for (CopyName name : CopyName.all(directory, header)) {
-            Optional<LockedFile> part = LockedFile.open(name.part(), opener);
+    static IncomingFile resume(Destination destination) throws StoreException {
+        for (CopyName name : CopyName.all(destination.directory, destination.header)) {
+            Optional<LockedFile> part = LockedFile.open(name.part(), destination.opener);
             if (part.isPresent()) {
-                return resume(directory, header, name, part.get(), directories, opener);
+                return resume(destination, name, part.get());
             }
         }
-        throw inUse(CopyName.COPIES_MAX + " copies of " + header.fileName() + " are being received into "
-                + directory.toAbsolutePath());
+        throw inUse(CopyName.COPIES_MAX + " copies of " + destination.header.fileName() + " are being received into "
+                + destination.directory.toAbsolutePath());
     }
 
-    /**
-     * Finds out whether the file could have its name there, and changes nothing.
-     *
-     * @return the name
-     * @throws StoreException with the reason why it could not
-     */
-    public static Path requirePlace(Path directory, TransferHeader header, DirectoryStore directories)
-            throws StoreException {
-        if (header.release().isEmpty()) {
-            return checkedTarget(directory, StoredName.of(header));
-        }
-        checkDirectory(directory);
-        Path target = SafeName.resolve(directory, header.fileName());
-        directories.require(target, header);
-        return target;
-    }
-
-    private static IncomingFile resume(
-            Path directory,
-            TransferHeader header,
-            CopyName name,
-            LockedFile part,
-            DirectoryStore directories,
-            FileOpener opener)
-            throws StoreException {
+    private static IncomingFile resume(Destination destination, CopyName name, LockedFile part) throws StoreException {
+        Path directory = destination.directory;
+        TransferHeader header = destination.header;
+        FileOpener opener = destination.opener;
         ResumeAttempt takeover = new ResumeAttempt(null, Optional.empty());
         try {
             takeover = ResumeAttempt.of(
@@ -190,9 +163,9 @@ public final class IncomingFile implements ChunkFile {
             }
             Path target = SafeName.resolve(directory, StoredName.of(header));
             Optional<ExistingFile> standing =
-                    takeover.earlier().isPresent() ? Optional.empty() : standing(target, header, directories, opener);
-            if (standing.isEmpty() && !header.isStream()) {
-                checkSpace(directory, header.fileName(), header.fileBytes() - takeover.claimedBytes(header));
+                    takeover.earlier().isPresent() ? Optional.empty() : destination.existing(target);
+            if (standing.isEmpty()) {
+                checkSpace(directory, header.fileName(), header.bytesMin() - takeover.claimedBytes(header));
             }
             IncomingFile store = new IncomingFile(
                     target,
@@ -202,22 +175,20 @@ public final class IncomingFile implements ChunkFile {
                     takeover.state(),
                     takeover.earlier(),
                     standing,
-                    header.release().isPresent()
-                            ? directories.receive(
+                    destination
+                            .unpack(
                                     target,
-                                    header,
-                                    name.tree(),
+                                    name,
                                     part.channel(),
                                     takeover.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
-                            : null,
+                            .orElse(null),
                     opener);
-            // Nobody knows how much a stream needs.
-            store.hasRoom |= header.isStream();
-            store.explain = failure -> explained(failure, directory, header, directories);
+            // The size of piped input is only an upper bound.
+            store.hasRoom |= header.bytesMin() == 0;
+            store.explain = destination::explain;
             return store;
         } catch (IOException e) {
-            StoreException failure =
-                    explained(StoreException.of("prepare", name.part(), e), directory, header, directories);
+            StoreException failure = destination.explain(StoreException.of("prepare", name.part(), e));
             if (takeover.earlier().isPresent()) {
                 // Worth more than the room it takes: a later start goes on with it.
                 takeover.close();
@@ -233,27 +204,11 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    private static StoreException explained(
-            StoreException failure, Path directory, TransferHeader header, DirectoryStore directories) {
-        return failure.kind() == Kind.DISK_FULL && header.release().isPresent()
-                ? directories.diskFull(directory.resolve(header.fileName()), header.fileBytes(), failure)
-                : failure;
-    }
-
-    /** What has the name already, if it can be compared with what is sent. */
-    private static Optional<ExistingFile> standing(
-            Path target, TransferHeader header, DirectoryStore directories, FileOpener opener) throws IOException {
-        if (header.release().isPresent()) {
-            return directories.standing(target, header).map(found -> ExistingFile.of(found, header));
-        }
-        return ExistingFile.of(target, header, opener);
-    }
-
     private static StoreException inUse(String how) {
         return new StoreException(Kind.IN_USE, how + "; give each node its own receive directory");
     }
 
-    private static Path checkedTarget(Path directory, String name) throws StoreException {
+    static Path checkedTarget(Path directory, String name) throws StoreException {
         Path target = SafeName.resolve(directory, name);
         checkDirectory(directory);
         SafeName.requireOwnName(target);
@@ -514,7 +469,7 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    private static void checkDirectory(Path directory) throws StoreException {
+    static void checkDirectory(Path directory) throws StoreException {
         String reason = null;
         if (!Files.exists(directory)) {
             reason = "it does not exist; create it";
@@ -530,7 +485,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** Refuses a file for which there is too little room. */
-    public static void checkSpace(Path directory, String name, long sizeBytes) throws StoreException {
+    static void checkSpace(Path directory, String name, long sizeBytes) throws StoreException {
         OptionalLong free = FreeSpace.of(directory.toFile());
         if (free.isPresent() && free.getAsLong() < sizeBytes) {
             throw new StoreException(

@@ -59,7 +59,7 @@ final class ResumeFile {
     private ResumeFile(Path path, TransferHeader header, FileChannel channel) {
         this.path = path;
         this.header = header;
-        this.layout = new ResumeLayout(header);
+        this.layout = ResumeLayout.of(header);
         this.keyDigest = Digests.ofAll(List.of(header.fileKey().getBytes(StandardCharsets.UTF_8)));
         this.headerDigest = digestOf(header);
         this.channel = channel;
@@ -96,44 +96,24 @@ final class ResumeFile {
         if (!Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, keyDigest, 0, keyDigest.length)) {
             return Optional.of("its state file belongs to another file");
         }
-        return writtenFor(found)
-                        .filter(written -> new ResumeLayout(written).fits(size))
-                        .isPresent()
-                ? Optional.empty()
-                : Optional.of("its state file is corrupt");
+        return writtenLayout(found).isPresent() ? Optional.empty() : Optional.of("its state file is corrupt");
     }
 
-    /** The header with the chunk size that the identity says; empty if there can be none such. */
-    private Optional<TransferHeader> writtenFor(byte[] identity) {
-        int chunkBytes = ByteBuffer.wrap(identity).getInt(CHUNK_BYTES_AT);
-        if (header.isStream()) {
-            // The chunks of streams go by settings alone, which hardly ever change.
-            return chunkBytes == header.chunkBytes() ? Optional.of(header) : Optional.empty();
-        }
-        try {
-            return Optional.of(new TransferHeader(
-                    header.id(),
-                    header.source(),
-                    header.fileName(),
-                    header.fileBytes(),
-                    header.traits(),
-                    chunkBytes,
-                    header.stripes(),
-                    header.chosen(),
-                    header.origin(),
-                    header.release()));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+    /** The layout in which the file was written; empty if its chunk size or its length is invalid. */
+    private Optional<ResumeLayout> writtenLayout(byte[] identity) throws IOException {
+        return layout.written(ByteBuffer.wrap(identity).getInt(CHUNK_BYTES_AT), channel.size());
     }
 
     /** What the file says, once it is usable. */
     PartialCopy read() throws IOException {
-        TransferHeader written =
-                writtenFor(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
-        readClaims(new ResumeLayout(written));
-        if (written.chunkBytes() != header.chunkBytes()) {
-            cutAnew(written);
+        ResumeLayout written =
+                writtenLayout(read(0, ResumeLayout.IDENTITY_BYTES)).orElseThrow();
+        byte[] claims = written.readClaims(this::read, channel.size());
+        for (int index = 0; index < claims.length; index++) {
+            claimed.set(index, claims[index] == CLAIMED);
+        }
+        if (written.header().chunkBytes() != header.chunkBytes()) {
+            convertClaims(written.header());
         }
         TreeMap<Integer, byte[]> pages = new TreeMap<>();
         for (int page = 0; page < header.pageCount(); page++) {
@@ -148,17 +128,8 @@ final class ResumeFile {
         return new PartialCopy(claimed, pages);
     }
 
-    private void readClaims(ResumeLayout written) throws IOException {
-        int count = written.claimCount(channel.size());
-        byte[] together = written.header().isStream() ? new byte[0] : read(written.claimAt(0), count);
-        for (int index = 0; index < count; index++) {
-            byte claim = together.length > 0 ? together[index] : read(written.claimAt(index), 1)[0];
-            claimed.set(index, claim == CLAIMED);
-        }
-    }
-
     /** Claims in chunks of this transfer what is claimed in others: each that lies in those whole. */
-    private void cutAnew(TransferHeader written) throws IOException {
+    private void convertClaims(TransferHeader written) throws IOException {
         BitSet former = (BitSet) claimed.clone();
         claimed.clear();
         byte[] claims = new byte[header.chunkCount()];
@@ -191,7 +162,7 @@ final class ResumeFile {
     /** The identity comes last: without it nothing else counts. */
     private void reset(byte[] claims) throws IOException {
         channel.truncate(0);
-        write(layout.bytesAtFirst() - 1, new byte[1]);
+        write(layout.initialBytes() - 1, new byte[1]);
         write(layout.claimAt(0), claims);
         write(0, identity());
     }
@@ -265,8 +236,8 @@ final class ResumeFile {
     }
 
     private static byte[] digestOf(TransferHeader header) {
-        if (header.origin().isPresent()) {
-            // Whoever fetched it: the same key is the same content.
+        if (header.kind().cacheKey().isPresent()) {
+            // Equal keys mean equal content, so the pages remain valid when another member takes over the download.
             String content = header.fileKey() + "/" + header.chunkBytes();
             return Digests.ofAll(List.of(content.getBytes(StandardCharsets.UTF_8)));
         }
@@ -277,8 +248,8 @@ final class ResumeFile {
             out.writeUTF(header.source().address());
             out.writeUTF(header.fileName());
             out.writeLong(header.fileBytes());
-            out.writeInt(header.traits().mode());
-            out.writeLong(header.traits().modifiedNanos());
+            out.writeInt(header.metadata().mode());
+            out.writeLong(header.metadata().modifiedNanos());
             out.writeInt(header.chunkBytes());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to a byte array", e);

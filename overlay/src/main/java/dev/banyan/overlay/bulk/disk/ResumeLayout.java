@@ -1,57 +1,121 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.io.IOException;
+import java.util.Optional;
 
-/**
- * Where a {@link ResumeFile} holds what, for files cut like that of a header. That of a stream grows with it, since nobody knows how long it will
- * be.
- */
-record ResumeLayout(TransferHeader header) {
-    static final int IDENTITY_BYTES = 64;
+/** The offsets of the claims and digest pages in a {@link ResumeFile}. */
+sealed interface ResumeLayout {
+    int IDENTITY_BYTES = 64;
 
-    private static final int FILE_VERSION = 3;
-    private static final int STREAM_VERSION = 4;
-
-    int version() {
-        return header.isStream() ? STREAM_VERSION : FILE_VERSION;
+    /** Reads a range of the file. */
+    @FunctionalInterface
+    interface Reader {
+        byte[] read(long position, int length) throws IOException;
     }
 
-    /** The claim of a chunk. */
-    long claimAt(int index) {
-        return IDENTITY_BYTES + (header.isStream() ? (long) index * (1 + pageStride()) : index);
+    static ResumeLayout of(TransferHeader header) {
+        return header.kind().announcesLength() ? new Fixed(header) : new Growing(header);
     }
 
-    /** The digests of a page, and their checksum. */
-    long pageAt(int page) {
-        return header.isStream()
-                ? claimAt(page) + 1
-                : IDENTITY_BYTES + header.chunkCount() + (long) page * pageStride();
+    TransferHeader header();
+
+    /** Identifies the layout on disk. */
+    int version();
+
+    /** Offset of the claim of a chunk. */
+    long claimAt(int index);
+
+    /** Offset of the digests of a page, which their checksum follows. */
+    long pageAt(int page);
+
+    /** Length of a file without claims. */
+    long initialBytes();
+
+    /** The layout of a file that was written with this chunk size and has this length; empty if no such file can be resumed. */
+    Optional<ResumeLayout> written(int chunkBytes, long fileBytes);
+
+    /** Reads the claims, one byte for each chunk, from a file of this length. */
+    byte[] readClaims(Reader file, long fileBytes) throws IOException;
+
+    /** All claims, then all pages. */
+    record Fixed(TransferHeader header) implements ResumeLayout {
+        @Override
+        public int version() {
+            return 3;
+        }
+
+        @Override
+        public long claimAt(int index) {
+            return IDENTITY_BYTES + (long) index;
+        }
+
+        @Override
+        public long pageAt(int page) {
+            // Slots of one-chunk pages also have room for the digest of the file.
+            int digests = header.chunksPerPage() + (header.chunksPerPage() == 1 ? 2 : 1);
+            return claimAt(header.chunkCount()) + (long) page * digests * Digests.DIGEST_BYTES;
+        }
+
+        @Override
+        public long initialBytes() {
+            int last = header.pageCount() - 1;
+            return last < 0 ? IDENTITY_BYTES : pageAt(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
+        }
+
+        @Override
+        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+            try {
+                ResumeLayout layout = new Fixed(header.withChunkBytes(chunkBytes));
+                return layout.initialBytes() == fileBytes ? Optional.of(layout) : Optional.empty();
+            } catch (IllegalArgumentException invalidChunkSize) {
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
+            return file.read(claimAt(0), header.chunkCount());
+        }
     }
 
-    /** Room for the digests of the longest page, which may hold that of the file too, and their checksum. */
-    private int pageStride() {
-        boolean holdsFileDigest = header.chunksPerPage() == 1 && !header.isStream();
-        int digests = header.chunksPerPage() + (holdsFileDigest ? 2 : 1);
-        return digests * Digests.DIGEST_BYTES;
-    }
+    /** For content of unknown length: one slot for each chunk, with its claim, its digest and the checksum. The file grows as needed. */
+    record Growing(TransferHeader header) implements ResumeLayout {
+        private static final int SLOT_BYTES = 1 + 2 * Digests.DIGEST_BYTES;
 
-    /** How long the file is that claims nothing yet. */
-    long bytesAtFirst() {
-        int last = header.pageCount() - 1;
-        return header.isStream() || last < 0
-                ? IDENTITY_BYTES
-                : pageAt(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
-    }
+        @Override
+        public int version() {
+            return 4;
+        }
 
-    /** Whether a file of that size may be whole. */
-    boolean fits(long fileBytes) {
-        return header.isStream() || fileBytes == bytesAtFirst();
-    }
+        @Override
+        public long claimAt(int index) {
+            return IDENTITY_BYTES + (long) index * SLOT_BYTES;
+        }
 
-    /** How many claims there may be in a file of that size. */
-    int claimCount(long fileBytes) {
-        return header.isStream()
-                ? (int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / (1 + pageStride()))
-                : header.chunkCount();
+        @Override
+        public long pageAt(int page) {
+            return claimAt(page) + 1;
+        }
+
+        @Override
+        public long initialBytes() {
+            return IDENTITY_BYTES;
+        }
+
+        /** The chunk size of piped input depends only on settings, which rarely change, so other sizes are not converted. */
+        @Override
+        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+            return chunkBytes == header.chunkBytes() ? Optional.of(this) : Optional.empty();
+        }
+
+        @Override
+        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
+            byte[] claims = new byte[(int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
+            for (int index = 0; index < claims.length; index++) {
+                claims[index] = file.read(claimAt(index), 1)[0];
+            }
+            return claims;
+        }
     }
 }

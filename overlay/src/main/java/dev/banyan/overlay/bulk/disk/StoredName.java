@@ -1,6 +1,5 @@
 package dev.banyan.overlay.bulk.disk;
 
-import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +74,7 @@ public final class StoredName {
 
     /** The one that its source gives it; of fetched content one that follows from the key, so that it is found again. */
     static String of(TransferHeader header) {
-        return header.origin().map(OriginFetch::key).map(StoredName::of).orElse(header.fileName());
+        return header.kind().cacheKey().map(StoredName::of).orElse(header.fileName());
     }
 
     /** The name of fetched content. */

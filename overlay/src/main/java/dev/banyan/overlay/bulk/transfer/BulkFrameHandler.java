@@ -32,9 +32,7 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> haveMap(BulkFrame.HaveMap frame) {
-            boolean fits = frame.chunks().size() == state.header.chunkCount()
-                    && frame.pages().size() == state.header.pageCount();
-            if (!fits && !state.header.isStream()) {
+            if (!state.header.allowsBitmaps(frame.chunks(), frame.pages())) {
                 return Optional.of("a have-map of " + frame.chunks().size() + " chunks and "
                         + frame.pages().size() + " pages for a file of " + state.header.chunkCount() + " and "
                         + state.header.pageCount());
@@ -50,7 +48,7 @@ final class BulkFrameHandler {
             }
             link.peerPages.or(frame.pages().toBitSet());
             link.complete = !link.pureRelay
-                    && fits
+                    && state.header.matchesBitmaps(frame.chunks(), frame.pages())
                     && state.end.isKnown()
                     && frame.chunks().isFull()
                     && frame.pages().isFull();
@@ -67,13 +65,9 @@ final class BulkFrameHandler {
             return some;
         }
 
-        private boolean isBehindTheFile(int index) {
-            return index >= state.header.chunkCount() && !state.header.isStream();
-        }
-
         @Override
         public Optional<String> have(BulkFrame.Have frame) {
-            if (frame.first() < 0 || frame.first() > frame.last() || isBehindTheFile(frame.last())) {
+            if (frame.first() < 0 || frame.first() > frame.last() || !state.header.allowsChunk(frame.last())) {
                 return Optional.of("it announced the chunks " + frame.first() + ".." + frame.last() + " of "
                         + state.header.chunkCount());
             }
@@ -133,7 +127,7 @@ final class BulkFrameHandler {
             }
             int last = -1;
             for (int index : indexes) {
-                if (index <= last || isBehindTheFile(index)) {
+                if (index <= last || !state.header.allowsChunk(index)) {
                     return Optional.of(
                             "it requested chunk " + index + " of " + state.header.chunkCount() + " after " + last);
                 }

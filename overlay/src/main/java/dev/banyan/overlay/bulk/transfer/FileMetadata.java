@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk.transfer;
 
 /**
- * What is told of a file besides its bytes, as every receiver gives it to its copy.
+ * The metadata that recipients apply to their copy of a single file.
  *
- * @param mode the nine POSIX permission bits, 0..0777, and nothing that would raise anybody's rights; -1 where the source has none
- * @param modifiedNanos when it was last modified, nanoseconds since 1970; {@link Long#MIN_VALUE} if nobody knows
+ * @param mode the nine POSIX permission bits, 0..0777, never setuid or setgid; -1 if the source has none
+ * @param modifiedNanos modification time in nanoseconds since 1970; {@link Long#MIN_VALUE} if unknown
  */
 public record FileMetadata(int mode, long modifiedNanos) {
     /** The file system of each receiver decides. */

@@ -60,8 +60,7 @@ final class LocalCopy {
 
     private void resume(Bitmap storedChunks, Bitmap pages) {
         TransferHeader header = state.header;
-        boolean fits = storedChunks.size() == header.chunkCount() && pages.size() == header.pageCount();
-        if (!fits && !header.isStream()) {
+        if (!header.allowsBitmaps(storedChunks, pages)) {
             throw new IllegalArgumentException("resume of " + header.id() + " with bitmaps of the wrong size");
         }
         BitSet stored = storedChunks.toBitSet();
@@ -152,7 +151,7 @@ final class LocalCopy {
     // ---- how it ends
 
     void finishIfComplete() {
-        if (!state.isSource && !finishing && !state.header.isRehearsal() && state.isComplete()) {
+        if (!state.isSource && !finishing && state.header.kind().sendsChunks() && state.isComplete()) {
             finishing = true;
             state.emit(new TransferEffect.Finish());
         }

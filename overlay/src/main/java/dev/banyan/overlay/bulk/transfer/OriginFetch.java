@@ -3,11 +3,11 @@ package dev.banyan.overlay.bulk.transfer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One fetch of content that comes from outside the group. Every member learns of it, and those take the content that want it.
+ * One download from an origin.
  *
- * @param key names the content: the same text is the same bytes, whoever fetches them; 1 to 1024 bytes of UTF-8
- * @param grant number of the group's leave to fetch it; from 1. When a fetch fails, the next one has a higher number
- * @param preloaded whether the members that the header names take the content without asking; all members, if it names none
+ * @param key the cache key: equal keys mean equal content, whichever member downloads it; 1 to 1024 bytes of UTF-8
+ * @param grant epoch of the lease under which the source downloads; from 1
+ * @param preloaded whether the recipients in the header receive the content without requesting it
  */
 public record OriginFetch(String key, long grant, boolean preloaded) {
     private static final int KEY_BYTES_MAX = 1024;

@@ -15,7 +15,7 @@ final class Pusher {
 
     /** Sends to all links what can be sent. */
     void update() {
-        if (state.header.isRehearsal()) {
+        if (!state.header.kind().sendsChunks()) {
             return;
         }
         even.update();

@@ -4,30 +4,35 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The members that are to get a file. The other members pass on messages about it. They see its bytes only if it is so small that it goes out
- * with its announcement.
+ * The members that a transfer is addressed to. Other members relay its control messages, and see its content only if it is small enough to
+ * travel in the announcement.
  *
- * @param names of members, each once and in order; empty: all members
+ * @param names distinct and sorted; empty for all members
  */
 public record RecipientSet(List<String> names) {
-    /** Every member, also those that come later. */
+    /** Every member, including those that join later. */
     public static final RecipientSet ALL = new RecipientSet(List.of());
 
     public RecipientSet {
         names = names.stream().distinct().sorted().toList();
     }
 
-    /** Whether every member takes it. */
+    /** Whether every member is a recipient. */
     public boolean areAll() {
         return names.isEmpty();
     }
 
-    /** Whether the member of that name takes it. */
+    /** Whether the member of that name is a recipient. */
     public boolean include(String name) {
         return areAll() || Collections.binarySearch(names, name) >= 0;
     }
 
-    /** Whether a member may be among both. */
+    /** Whether every member of the other set is in this one. */
+    public boolean includeAll(RecipientSet other) {
+        return areAll() || (!other.areAll() && other.names.stream().allMatch(this::include));
+    }
+
+    /** Whether the sets can have a member in common. */
     public boolean overlap(RecipientSet other) {
         return areAll() || other.areAll() || names.stream().anyMatch(other::include);
     }

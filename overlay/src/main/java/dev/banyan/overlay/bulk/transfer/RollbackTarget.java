@@ -17,7 +17,7 @@ public record RollbackTarget(String content, List<String> holders, boolean forNe
 
     public RollbackTarget {
         if (!content.isEmpty()) {
-            Release.requireDigest(content);
+            DirectoryHeader.requireDigest(content);
         }
         holders = holders.stream().limit(NAMES_MAX).toList();
         senders = senders.stream().limit(NAMES_MAX).toList();

@@ -17,7 +17,7 @@ final class StreamEnd {
 
     /** Whether the length of the file is known here; of a file that is no stream it always is. */
     boolean isKnown() {
-        return end != null || !state.header.isStream();
+        return end != null || state.header.kind().announcesLength();
     }
 
     /**
@@ -27,7 +27,7 @@ final class StreamEnd {
      */
     Optional<String> heard(BulkFrame.End word) {
         TransferHeader header = state.header;
-        if (!header.isStream()) {
+        if (header.kind().announcesLength()) {
             return Optional.of("it sent an end-of-stream frame for a transfer of known length");
         }
         if (end != null) {

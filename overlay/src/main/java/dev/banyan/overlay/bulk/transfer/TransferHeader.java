@@ -2,48 +2,40 @@ package dev.banyan.overlay.bulk.transfer;
 
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * What every member must know of a file before its first byte: the head of the manifest. The file is cut into chunks of
- * equal size (the last may be shorter); the SHA-256 digests of {@link #chunksPerPage} chunks make one page. The digest
- * of the file is the SHA-256 over all chunk digests in order; the last page carries it behind its chunk digests. An empty
- * file has none: who has heard of it has it.
+ * Describes a transfer to every member before its first byte. The content is split into chunks of equal size, of which the last may be
+ * shorter. The SHA-256 digests of {@link #chunksPerPage} chunks form one page. The digest of the file is the SHA-256 of all chunk digests in
+ * order, and follows them in the last page. An empty file has no chunks and no pages.
  *
- * <p>The length of a stream is not known before its end. Its header counts with the most that it may have until then, and {@link #endingAt}
- * gives the header that counts right. Its pages have no digest of the file: {@link BulkFrame.End} tells that with the length.
+ * <p>If the kind does not announce the length, the header counts with an upper bound until {@link BulkFrame.End} delivers the length and the
+ * digest of the file; {@link #endingAt} then returns the exact header.
  *
- * <p>Headers come from the wire: construction checks every field and throws {@link IllegalArgumentException} with the
- * field and the value.
+ * <p>Headers come from the wire, so the constructor validates every field and throws {@link IllegalArgumentException}.
  *
  * @param id the transfer
- * @param source the node that has the file; of the id's name and incarnation
- * @param fileName plain name without path; 1..255 bytes of UTF-8, no '/', '\', control characters, not "." or ".."
- * @param fileBytes size of the file; 0..2^53. Of a stream, as long as its end is not known, the most that it may have
- * @param traits what else is told of the file
+ * @param source the sending node; must match the name and incarnation in the ID
+ * @param fileName plain name without a path; 1..255 bytes of UTF-8, no '/', '\' or control characters, not "." or ".."
+ * @param fileBytes size of the content, or its upper bound; 0..2^53
+ * @param metadata mode and modification time of a single file
  * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
- * @param stripes 1..{@value StripeSet#COUNT_MAX}: with 1 all chunks go down the group's tree; with more they are dealt in turn to the
- *     trees of a plan, which has that many where all members are alike
- * @param chosen who is to get the file, if not all members are
- * @param origin set if the content comes from outside the group; then members take it that ask for it, and others only if it says so
- * @param release set if this is a directory
- * @param streamMost set if the file is a stream, which leaves while its source still gets it and tells its length at its end: the most bytes
- *     that it may have
- * @param sentMillis the clock reading of a single file's {@link ReleaseStamp}; positive. Older nodes neither send nor relay it
+ * @param stripes 1..{@value StripeSet#COUNT_MAX}. With 1, all chunks follow the group's tree; with more, they are assigned round-robin to
+ *     the trees of a plan
+ * @param recipients the members that the source addresses
+ * @param kind the kind of the transfer, with its specific data
  */
 public record TransferHeader(
         TransferId id,
         NodeId source,
         String fileName,
         long fileBytes,
-        FileMetadata traits,
+        FileMetadata metadata,
         int chunkBytes,
         int stripes,
-        Optional<RecipientSet> chosen,
-        Optional<OriginFetch> origin,
-        Optional<Release> release,
-        Optional<Long> streamMost,
-        Optional<Long> sentMillis) {
+        RecipientSet recipients,
+        TransferKind kind) {
     /** Most chunk digests in one page. */
     public static final int CHUNKS_PER_PAGE_MAX = 64;
 
@@ -63,19 +55,13 @@ public record TransferHeader(
     public static final int CHUNKS_MAX = 1 << 20;
 
     private static final int NAME_BYTES_MAX = 255;
-    /** Begins the name of a rehearsal, so that it does not end a transfer of the file itself. */
-    private static final String REHEARSAL_OF = "rehearsal of ";
 
     public TransferHeader {
         if (!id.source().equals(source.name()) || id.incarnation() != source.incarnation()) {
             throw new IllegalArgumentException("transfer " + id + " claims the source " + source);
         }
         requireFileName(fileName);
-        if (release.filter(Release::isRehearsal).isPresent()) {
-            requireFileName(fileName.startsWith(REHEARSAL_OF) ? fileName.substring(REHEARSAL_OF.length()) : "");
-        }
-        chosen = chosen.filter(takers -> !takers.areAll());
-        sentMillis = sentMillis.filter(millis -> millis > 0);
+
         if (fileBytes < 0 || fileBytes > FILE_BYTES_MAX) {
             throw new IllegalArgumentException("file size must be 0..2^53 bytes, was " + fileBytes);
         }
@@ -85,102 +71,14 @@ public record TransferHeader(
         }
         if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
             throw new IllegalArgumentException("a file of " + fileBytes + " bytes in chunks of " + chunkBytes + " has "
-                    + chunks(fileBytes, chunkBytes) + " chunks, at most " + CHUNKS_MAX
-                    + " are allowed: use larger chunks or split the file");
+                    + chunks(fileBytes, chunkBytes) + " chunks, but the maximum is " + CHUNKS_MAX
+                    + "; use larger chunks or split the file");
         }
-        if (streamMost.isPresent() && streamMost.get() < fileBytes) {
-            throw new IllegalArgumentException(
-                    "a stream of at most " + streamMost.get() + " bytes cannot have " + fileBytes);
-        }
+
         if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + StripeSet.COUNT_MAX + ", was " + stripes);
         }
-        if (release.isPresent() && release.get().tableBytes() > fileBytes) {
-            throw new IllegalArgumentException("the table of a directory has "
-                    + release.get().tableBytes() + " bytes, and all of it only " + fileBytes);
-        }
-    }
-
-    /** A header without the clock reading of a file. */
-    public TransferHeader(
-            TransferId id,
-            NodeId source,
-            String fileName,
-            long fileBytes,
-            FileMetadata traits,
-            int chunkBytes,
-            int stripes,
-            Optional<RecipientSet> chosen,
-            Optional<OriginFetch> origin,
-            Optional<Release> release,
-            Optional<Long> streamMost) {
-        this(
-                id,
-                source,
-                fileName,
-                fileBytes,
-                traits,
-                chunkBytes,
-                stripes,
-                chosen,
-                origin,
-                release,
-                streamMost,
-                Optional.empty());
-    }
-
-    /** The header of what has a known length: a file or a directory. */
-    public TransferHeader(
-            TransferId id,
-            NodeId source,
-            String fileName,
-            long fileBytes,
-            FileMetadata traits,
-            int chunkBytes,
-            int stripes,
-            Optional<RecipientSet> chosen,
-            Optional<OriginFetch> origin,
-            Optional<Release> release) {
-        this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, origin, release, Optional.empty());
-    }
-
-    /** The header of content from outside the group. */
-    public TransferHeader(
-            TransferId id,
-            NodeId source,
-            String fileName,
-            long fileBytes,
-            FileMetadata traits,
-            int chunkBytes,
-            int stripes,
-            Optional<RecipientSet> chosen,
-            Optional<OriginFetch> origin) {
-        this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, origin, Optional.empty());
-    }
-
-    /** The header of a file that its source has. */
-    public TransferHeader(
-            TransferId id,
-            NodeId source,
-            String fileName,
-            long fileBytes,
-            FileMetadata traits,
-            int chunkBytes,
-            int stripes,
-            Optional<RecipientSet> chosen) {
-        this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, chosen, Optional.empty());
-    }
-
-    /** The header of a file for all members. */
-    public TransferHeader(
-            TransferId id,
-            NodeId source,
-            String fileName,
-            long fileBytes,
-            FileMetadata traits,
-            int chunkBytes,
-            int stripes) {
-        this(id, source, fileName, fileBytes, traits, chunkBytes, stripes, Optional.empty());
+        kind.validate(fileName, fileBytes);
     }
 
     /**
@@ -194,34 +92,62 @@ public record TransferHeader(
             chunkBytes *= 2;
         }
         if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
-            throw new IllegalArgumentException("a file of " + fileBytes + " bytes is too large, at most "
-                    + (long) CHUNKS_MAX * CHUNK_BYTES_MAX + " bytes can be sent: split the file");
+            throw new IllegalArgumentException("a file of " + fileBytes + " bytes exceeds the maximum of "
+                    + (long) CHUNKS_MAX * CHUNK_BYTES_MAX + " bytes; split the file");
         }
         return chunkBytes;
     }
 
     /**
-     * The same header with the length that the stream turned out to have.
+     * This header with the length that piped input turned out to have.
      *
-     * @throws IllegalArgumentException if that is more than it may have
+     * @throws IllegalArgumentException if the length was announced, or exceeds the upper bound
      */
     public TransferHeader endingAt(long bytes) {
-        if (!isStream() || bytes > fileBytes) {
-            throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes, its header says " + fileBytes);
+        if (kind.announcesLength() || bytes > fileBytes) {
+            throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes; its header has " + fileBytes);
         }
-        return new TransferHeader(
-                id,
-                source,
-                fileName,
-                bytes,
-                traits,
-                chunkBytes,
-                stripes,
-                chosen,
-                origin,
-                release,
-                streamMost,
-                sentMillis);
+        return new TransferHeader(id, source, fileName, bytes, metadata, chunkBytes, stripes, recipients, kind);
+    }
+
+    /** This header with another chunk size. */
+    public TransferHeader withChunkBytes(int bytes) {
+        return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
+    }
+
+    /** This header with another file name and kind. */
+    public TransferHeader as(String name, TransferKind other) {
+        return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
+    }
+
+    /** The size that the content is known to have at least: 0 for piped input, otherwise {@link #fileBytes}. */
+    public long bytesMin() {
+        return kind.announcesLength() ? fileBytes : 0;
+    }
+
+    /** Whether a chunk can have this length. Any chunk of piped input may turn out to be the last, and therefore shorter. */
+    public boolean allowsChunkLength(int index, int bytes) {
+        return kind.announcesLength() ? bytes == chunkLength(index) : bytes <= chunkLength(index);
+    }
+
+    /** Whether a peer can have a chunk with this non-negative index. Peers learn the length of piped input at different times. */
+    boolean allowsChunk(int index) {
+        return index < chunkCount() || !kind.announcesLength();
+    }
+
+    /** Whether bitmaps of the chunks and pages have valid sizes; see {@link #bitmap}. */
+    boolean allowsBitmaps(Bitmap chunks, Bitmap pages) {
+        return !kind.announcesLength() || matchesBitmaps(chunks, pages);
+    }
+
+    /** Whether the bitmaps have one bit for each chunk and each page. */
+    boolean matchesBitmaps(Bitmap chunks, Bitmap pages) {
+        return chunks.size() == chunkCount() && pages.size() == pageCount();
+    }
+
+    /** A bitmap of {@code count} chunks or pages. For piped input it ends with its last set bit, because the upper bound is large. */
+    Bitmap bitmap(int count, BitSet bits) {
+        return Bitmap.of(kind.announcesLength() ? count : bits.length(), bits);
     }
 
     /** Number of chunks; 0 for an empty file. */
@@ -230,21 +156,16 @@ public record TransferHeader(
     }
 
     /**
-     * Chunk digests in one page, but for the last: the source needs so many chunks before the first can leave. What the source still gets
-     * leaves chunk by chunk.
+     * Chunk digests in each page but the last. The source must read that many chunks before it can send the first, so content that is still
+     * arriving at the source has one chunk per page.
      */
     public int chunksPerPage() {
-        return grows() ? 1 : CHUNKS_PER_PAGE_MAX;
+        return kind.isCompleteAtStart() ? CHUNKS_PER_PAGE_MAX : 1;
     }
 
-    /** Whether the source may still get the file while others take it. */
-    public boolean grows() {
-        return isStream() || origin.isPresent();
-    }
-
-    /** Whether the length of the file is told at its end. */
-    public boolean isStream() {
-        return streamMost.isPresent();
+    /** Whether pages carry the checksums with which a recipient finds chunks in its previous version. */
+    public boolean supportsDelta() {
+        return chunksPerPage() > 1;
     }
 
     /** Number of pages; 0 for an empty file. */
@@ -266,146 +187,80 @@ public record TransferHeader(
     }
 
     /**
-     * Text that stays the same when the file is sent again, also by a later life of its source: name of the source, file name and size,
-     * which streams do not have. The content may have changed, and so may the chunk size, which goes by the size of the group. Fetched
-     * content has its key instead, so that a copy goes on whoever fetches the rest. A directory has its version too: pieces of another one
-     * have other places.
+     * Identifies a partial copy; the same when the file is sent again, also after a restart of its source. The content and the chunk size
+     * may have changed in between.
      */
     public String fileKey() {
-        String content = origin.map(fetch -> "origin/" + fetch.key()).orElse(id.source() + "/" + fileName);
-        return content + "/" + (isStream() ? "stream" : String.valueOf(fileBytes))
-                + release.map(directory -> "/" + directory.version()).orElse("");
+        return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
     }
 
-    /** Whether nothing is sent: members only say what they lack of it. */
-    public boolean isRehearsal() {
-        return release.filter(Release::isRehearsal).isPresent();
-    }
-
-    /**
-     * The header of a rehearsal of what this one sends.
-     *
-     * @throws IllegalArgumentException if the name is too long for that
-     */
-    public TransferHeader rehearsal() {
-        return renamed(REHEARSAL_OF + fileName, Optional.of(Release.rehearsalOf(release)));
-    }
-
-    /** In a rehearsal: the header of what would be sent. */
-    public TransferHeader rehearsed() {
-        return renamed(fileName.substring(REHEARSAL_OF.length()), release.flatMap(Release::rehearsed));
-    }
-
-    private TransferHeader renamed(String name, Optional<Release> directory) {
-        return new TransferHeader(
-                id,
-                source,
-                name,
-                fileBytes,
-                traits,
-                chunkBytes,
-                stripes,
-                chosen,
-                origin,
-                directory,
-                streamMost,
-                sentMillis);
-    }
-
-    /** The same file with that clock reading; 0 for none. */
-    public TransferHeader sentAt(long millis) {
-        return new TransferHeader(
-                id,
-                source,
-                fileName,
-                fileBytes,
-                traits,
-                chunkBytes,
-                stripes,
-                chosen,
-                origin,
-                release,
-                streamMost,
-                Optional.of(millis));
-    }
-
-    /** Whether both say the same of the transfer. Older relays drop the clock reading and the newer fields of a release. */
+    /** Whether both describe the same transfer, ignoring the data that older relays drop. */
     public boolean agreesWith(TransferHeader other) {
-        return essentials().equals(other.essentials());
+        return as(fileName, kind.essentials()).equals(other.as(other.fileName, other.kind.essentials()));
     }
 
-    private TransferHeader essentials() {
-        return withRelease(release.map(Release::essentials)).sentAt(0);
-    }
-
-    /** The same header with another word on the directory. */
-    public TransferHeader withRelease(Optional<Release> other) {
-        return renamed(fileName, other);
-    }
-
-    /** Whether both are files of one name by one source, whatever its life; or the same content, fetched by anybody. */
+    /** Whether both have the same cache key or, if they have none, the same file name and source name. */
     public boolean isOfSameFile(TransferHeader other) {
-        if (origin.isPresent() || other.origin.isPresent()) {
-            return isOf(other.origin.map(OriginFetch::key));
-        }
-        return id.source().equals(other.id.source()) && fileName.equals(other.fileName);
+        Optional<String> key = kind.cacheKey();
+        return key.equals(other.kind.cacheKey())
+                && (key.isPresent() || (id.source().equals(other.id.source()) && fileName.equals(other.fileName)));
     }
 
-    private boolean isOf(Optional<String> key) {
-        return key.isPresent() && key.equals(origin.map(OriginFetch::key));
-    }
-
-    /** Whether the source sent a file of that name again, to any of the same members, and this is the later one; or fetched content anew. */
+    /** Whether this is a later transfer of the same file that can have a recipient in common with the other. */
     public boolean supersedes(TransferHeader other) {
         if (!isOfSameFile(other)) {
             return false;
         }
-        if (origin.isPresent() && other.origin.isPresent()) {
-            int newer = Long.compare(origin.get().grant(), other.origin.get().grant());
-            return newer > 0 || newer == 0 && id.compareTo(other.id) > 0;
-        }
-        return id.compareTo(other.id) > 0 && takers().overlap(other.takers());
+        int byEpoch = Long.compare(kind.leaseEpoch(), other.kind.leaseEpoch());
+        boolean isLater = byEpoch == 0 ? id.compareTo(other.id) > 0 : byEpoch > 0;
+        return isLater && (isOpen() || recipients.overlap(other.recipients));
     }
 
     /** Orders this file, release or rollback among those of its name. */
     public ReleaseStamp stamp() {
-        return new ReleaseStamp(
-                release.map(Release::sentAt).or(() -> sentMillis).orElse(0L), id.toString());
+        return new ReleaseStamp(kind.sentMillis(), id.toString());
     }
 
-    /** Whether both are files, or both directories, of one name by any senders, and this is the later one and addresses all recipients of the other. */
+    /** Whether both write the same name in the receive directory of some member. */
+    public boolean competesWith(TransferHeader other) {
+        return !isOpen() && !other.isOpen() && fileName.equals(other.fileName) && recipients.overlap(other.recipients);
+    }
+
+    /** Whether both are files, or both directories, of one name, and this is the later one and addresses all recipients of the other. */
     public boolean obsoletes(TransferHeader other) {
         return fileName.equals(other.fileName)
-                && release.isPresent() == other.release.isPresent()
+                && kind.isDirectory() == other.kind.isDirectory()
                 && stamp().isAfter(other.stamp())
-                && (takers().areAll()
-                        || !other.takers().areAll()
-                                && other.takers().names().stream().allMatch(takers()::include));
+                && recipients.includeAll(other.recipients);
     }
 
-    /** The members that are to get the file. */
-    public RecipientSet takers() {
-        return chosen.orElse(RecipientSet.ALL);
+    /** Whether the other is a single file that was sent later, although its ID is earlier. Piped input gets its ID with its first chunk. */
+    public boolean isOvertakenBy(TransferHeader other) {
+        return !kind.isDirectory()
+                && !other.kind.isDirectory()
+                && supersedes(other)
+                && other.stamp().isAfter(stamp());
     }
 
-    /** Whether all members are to have the file. */
+    /** Whether any member can join the transfer; see {@link Distribution#isOpen}. */
+    public boolean isOpen() {
+        return kind.distribution().isOpen();
+    }
+
+    /** Whether every member is a recipient. */
     public boolean isForAll() {
-        return isMeantForSomebody() && takers().areAll();
+        return kind.distribution().namesRecipients() && recipients.areAll();
     }
 
-    /** Whether that member is to have the file without asking for it, or is its source. */
-    public boolean isTakenBy(NodeId member) {
-        boolean isMeant = isMeantForSomebody() && takers().include(member.name());
-        return isMeant || member.name().equals(source.name());
+    /** Whether a member is the source, or receives the content without requesting it. */
+    public boolean involves(NodeId member) {
+        boolean isNamed = kind.distribution().namesRecipients() && recipients.include(member.name());
+        return isNamed || member.name().equals(source.name());
     }
 
-    private boolean isMeantForSomebody() {
-        return origin.map(OriginFetch::preloaded).orElse(true);
-    }
-
-    /** Whether the chunks go by a plan: one deals them to trees of their own, or leads past members that do not take them. */
+    /** Whether chunks follow a plan of the root, which assigns stripes to trees and bypasses members that are not recipients. */
     public boolean isPlanned() {
-        return stripes > 1 || !isForAll() || origin.isPresent();
+        return stripes > 1 || !isForAll() || isOpen();
     }
 
     /** The page that holds the chunk's digest. */
@@ -426,15 +281,15 @@ public record TransferHeader(
         return Math.min(chunksPerPage(), chunkCount() - firstChunk(page));
     }
 
-    /** Bytes of the page: its chunk digests, and the digest of the file in the last one; of a stream never that. */
+    /** Bytes of the page: its chunk digests, and the digest of the file in the last one if the length was announced. */
     public int pageBytes(int page) {
-        int digests = pageChunks(page) + (page == pageCount() - 1 && !isStream() ? 1 : 0);
+        int digests = pageChunks(page) + (page == pageCount() - 1 && kind.announcesLength() ? 1 : 0);
         return digests * DIGEST_BYTES;
     }
 
-    /** Bytes behind the digests of a page, for its chunks to be found in earlier versions; content that leaves chunk by chunk has none. */
+    /** Bytes of the checksums that follow the digests of a page; see {@link #supportsDelta}. */
     public int pageSumBytes(int page) {
-        return chunksPerPage() == 1 ? 0 : pageChunks(page) * SUM_BYTES;
+        return supportsDelta() ? pageChunks(page) * SUM_BYTES : 0;
     }
 
     private static long chunks(long fileBytes, int chunkBytes) {
@@ -456,7 +311,7 @@ public record TransferHeader(
                 && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
         if (!plain) {
             throw new IllegalArgumentException("file name must be a plain name of 1.." + NAME_BYTES_MAX
-                    + " bytes, without path, '..' and control characters, was " + UntrustedText.quoted(name));
+                    + " bytes, without a path, '..' or control characters, was " + UntrustedText.quoted(name));
         }
         return name;
     }

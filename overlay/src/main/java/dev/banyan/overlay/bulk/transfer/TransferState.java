@@ -273,7 +273,10 @@ final class TransferState {
         }
         link.news.clear();
         end.tell(link);
-        send(link, new BulkFrame.HaveMap(bitmap(header.chunkCount(), map), bitmap(header.pageCount(), pages)));
+        send(
+                link,
+                new BulkFrame.HaveMap(
+                        header.bitmap(header.chunkCount(), map), header.bitmap(header.pageCount(), pages)));
     }
 
     /** {@code pages-ahead} in pages of this transfer: those with fewer digests go as many chunks ahead as full ones. */
@@ -290,10 +293,6 @@ final class TransferState {
                 emit(new TransferEffect.SendPage(link.number, page));
             }
         }
-    }
-
-    private Bitmap bitmap(int size, BitSet bits) {
-        return Bitmap.of(header.isStream() ? bits.length() : size, bits);
     }
 
     /** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */

@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -402,7 +403,7 @@ public final class FetchCore {
     }
 
     private static OriginFetch fetchOf(TransferHeader header) {
-        return header.origin().orElseThrow();
+        return TransferKind.Fetched.of(header).fetch();
     }
 
     /** The cache key of a transfer of downloaded content. */

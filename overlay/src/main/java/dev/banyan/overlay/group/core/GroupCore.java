@@ -148,10 +148,10 @@ public final class GroupCore {
      * @return empty: the peer has no business here, since without a plan only tree neighbours give to each other
      */
     public Optional<LinkRole> roleOnBulkLink(TransferHeader header, NodeId peer) {
-        if (header.origin().isPresent()) {
+        if (header.isOpen()) {
             return Optional.of(LinkRole.CHILD);
         }
-        if (!header.isTakenBy(peer)) {
+        if (!header.involves(peer)) {
             return Optional.empty();
         }
         TreeLink link = links.to(peer);

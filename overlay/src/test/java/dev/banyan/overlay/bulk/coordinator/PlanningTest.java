@@ -7,8 +7,10 @@ import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
@@ -277,7 +279,16 @@ class PlanningTest extends OneDirectory {
         from(CHILD, new TransferMessage.AccessTold(FAR, new AccessRate(80_000_000, 80, true, Optional.of(PARENT))));
         membersAttached(children(PARENT));
         TransferId next = new TransferId(SELF.name(), SELF.incarnation(), 2);
-        send(new TransferHeader(next, SELF, "next", 64 << 20, FileMetadata.UNKNOWN, Fixtures.CHUNK, 2));
+        send(new TransferHeader(
+                next,
+                SELF,
+                "next",
+                64 << 20,
+                FileMetadata.UNKNOWN,
+                Fixtures.CHUNK,
+                2,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED));
         List<StripePlan.Seat> seats = plansTo(CHILD).stream()
                 .filter(plan -> plan.id().equals(next))
                 .findFirst()

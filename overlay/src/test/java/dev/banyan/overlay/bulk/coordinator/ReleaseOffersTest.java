@@ -2,17 +2,17 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How long releases stay on offer, and which of two ends the other. In these tests {@code keep} is 10 s and {@code orphan-keep} 5 s. */
@@ -28,9 +28,8 @@ class ReleaseOffersTest extends OneDirectory {
                 FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
-                Optional.of(new RecipientSet(List.of(to))),
-                Optional.empty(),
-                Optional.of(new Release(Release.FORMAT, "0".repeat(64), 5, 1, false).sentAt(sentMillis)));
+                new RecipientSet(List.of(to)),
+                new TransferKind.Release(DirectoryHeader.of("0".repeat(64), 5, 1, false), sentMillis));
     }
 
     private List<TransferId> ended() {
@@ -96,15 +95,15 @@ class ReleaseOffersTest extends OneDirectory {
 
     private static TransferHeader file(NodeId source, long number, long sentMillis, String... to) {
         return new TransferHeader(
-                        new TransferId(source.name(), source.incarnation(), number),
-                        source,
-                        "app",
-                        10,
-                        FileMetadata.UNKNOWN,
-                        TransferHeader.CHUNK_BYTES_MIN,
-                        1,
-                        Optional.of(new RecipientSet(List.of(to))))
-                .sentAt(sentMillis);
+                new TransferId(source.name(), source.incarnation(), number),
+                source,
+                "app",
+                10,
+                FileMetadata.UNKNOWN,
+                TransferHeader.CHUNK_BYTES_MIN,
+                1,
+                new RecipientSet(List.of(to)),
+                new TransferKind.File(sentMillis));
     }
 
     @Test

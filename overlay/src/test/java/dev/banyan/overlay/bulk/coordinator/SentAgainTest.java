@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,9 @@ class SentAgainTest extends OneDirectory {
                 FOREIGN.fileBytes(),
                 FileMetadata.UNKNOWN,
                 Fixtures.CHUNK,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
     }
 
     /** What the source of that transfer sends under the same name afterwards. */
@@ -74,7 +78,9 @@ class SentAgainTest extends OneDirectory {
                 FOREIGN.fileBytes() + 1,
                 FileMetadata.UNKNOWN,
                 Fixtures.CHUNK,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         neighbours().from(PARENT, announce(FOREIGN, false)).from(PARENT, announce(larger, false));
         assertThat(effects(CoordinatorEffect.End.class))
                 .containsExactly(new CoordinatorEffect.End(FOREIGN.id(), "superseded by a newer data.bin", false));

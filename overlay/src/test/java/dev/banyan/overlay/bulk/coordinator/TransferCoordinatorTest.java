@@ -7,8 +7,10 @@ import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -265,7 +267,16 @@ class TransferCoordinatorTest extends OneDirectory {
         neighbours();
         for (int number = 1; number <= 20; number++) {
             TransferId id = new TransferId(SELF.name(), SELF.incarnation(), number);
-            send(new TransferHeader(id, SELF, "file-" + number, 5, FileMetadata.UNKNOWN, OWN.chunkBytes(), 1));
+            send(new TransferHeader(
+                    id,
+                    SELF,
+                    "file-" + number,
+                    5,
+                    FileMetadata.UNKNOWN,
+                    OWN.chunkBytes(),
+                    1,
+                    RecipientSet.ALL,
+                    TransferKind.File.UNORDERED));
             assertThat(effects(CoordinatorEffect.Refused.class))
                     .as("refusals of " + id)
                     .isEmpty();

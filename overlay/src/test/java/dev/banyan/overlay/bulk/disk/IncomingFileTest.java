@@ -8,8 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -427,7 +429,9 @@ class IncomingFileTest {
                 content.length,
                 FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         List<String> synced = new ArrayList<>();
         FileOpener watched =
                 (path, options, attributes) -> new ForwardingChannel(FileChannel.open(path, options, attributes)) {
@@ -437,7 +441,8 @@ class IncomingFileTest {
                         synced.add(path.getFileName().toString());
                     }
                 };
-        IncomingFile store = IncomingFile.resume(directory, header, DirectoryStore.NONE, watched);
+        IncomingFile store =
+                Destination.of(directory, header, DirectoryStore.NONE, watched).open(true);
         assertThat(store.standing().orElseThrow().is(content)).isTrue();
 
         store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,7 +24,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,9 @@ class ResumeFileTest {
                 fileBytes,
                 FileMetadata.UNKNOWN,
                 chunkBytes,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
     }
 
     /** Chunks 0, 1 and the last were written; the node has died. */
@@ -94,7 +97,8 @@ class ResumeFileTest {
             return FileOpener.SYSTEM.open(path, options, attributes);
         };
 
-        IncomingFile store = IncomingFile.resume(directory, HEADER, DirectoryStore.NONE, strict);
+        IncomingFile store =
+                Destination.of(directory, HEADER, DirectoryStore.NONE, strict).open(true);
 
         assertThat(store.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         store.close();
@@ -215,9 +219,11 @@ class ResumeFileTest {
                 new NodeId("t", 1, "127.0.0.1:1"),
                 HEADER.fileName(),
                 HEADER.fileBytes(),
-                HEADER.traits(),
+                HEADER.metadata(),
                 CHUNK_BYTES,
-                1);
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
         for (TransferHeader other : List.of(otherSource, header("file", HEADER.fileBytes() + 1, CHUNK_BYTES, 1))) {
             IncomingFile store = open(directory, other);
             assertThat(store.earlier()).as(other.fileKey()).isEmpty();
@@ -306,7 +312,8 @@ class ResumeFileTest {
         FileOpener full = (path, options, attributes) -> path.toString().endsWith(".state")
                 ? FullDisk.withRoomFor(200).open(path, options, attributes)
                 : FileOpener.SYSTEM.open(path, options, attributes);
-        IncomingFile store = IncomingFile.resume(before, HEADER, DirectoryStore.NONE, full);
+        IncomingFile store =
+                Destination.of(before, HEADER, DirectoryStore.NONE, full).open(true);
         write(store, 0);
         write(store, 1);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
@@ -412,10 +419,8 @@ class ResumeFileTest {
                 FileMetadata.UNKNOWN,
                 CHUNK_BYTES,
                 1,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(most));
+                RecipientSet.ALL,
+                new TransferKind.Piped(most, 0));
         IncomingFile store = open(before, stream);
         Path state = CopyName.of(before, stream, 0).state();
         assertThat(state).hasSize(IDENTITY_BYTES);
@@ -457,7 +462,8 @@ class ResumeFileTest {
     }
 
     private static IncomingFile open(Path into, TransferHeader header) throws StoreException {
-        return IncomingFile.resume(into, header, DirectoryStore.NONE, FileOpener.SYSTEM);
+        return Destination.of(into, header, DirectoryStore.NONE, FileOpener.SYSTEM)
+                .open(true);
     }
 
     private static void write(IncomingFile store, int index) throws StoreException {

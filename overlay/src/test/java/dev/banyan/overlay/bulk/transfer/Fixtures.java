@@ -52,7 +52,9 @@ public final class Fixtures {
                 fileBytes,
                 FileMetadata.UNKNOWN,
                 CHUNK,
-                stripes);
+                stripes,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
     }
 
     /** Of a stream whose end is not known. */
@@ -63,12 +65,10 @@ public final class Fixtures {
                 source,
                 file.fileName(),
                 mostBytes,
-                file.traits(),
+                file.metadata(),
                 file.chunkBytes(),
                 file.stripes(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(mostBytes));
+                RecipientSet.ALL,
+                new TransferKind.Piped(mostBytes, 0));
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.banyan.tree.protocol.NodeId;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +15,8 @@ class TransferHeaderTest {
     private static final TransferId ID = new TransferId("s", 1, 1);
 
     private static TransferHeader of(String name, long bytes, int chunk) {
-        return new TransferHeader(ID, SOURCE, name, bytes, FileMetadata.UNKNOWN, chunk, 1);
+        return new TransferHeader(
+                ID, SOURCE, name, bytes, FileMetadata.UNKNOWN, chunk, 1, RecipientSet.ALL, TransferKind.File.UNORDERED);
     }
 
     @Test
@@ -37,15 +37,23 @@ class TransferHeaderTest {
         assertThat(all.supersedes(some)).isTrue();
         assertThat(sentAs(3, "b", "c").supersedes(some)).isTrue();
         assertThat(sentAs(3, "c").supersedes(some)).isFalse();
-        assertThat(some.isTakenBy(Fixtures.node("a"))).isTrue();
-        assertThat(some.isTakenBy(Fixtures.node("c"))).isFalse();
-        assertThat(some.isTakenBy(SOURCE)).isTrue();
+        assertThat(some.involves(Fixtures.node("a"))).isTrue();
+        assertThat(some.involves(Fixtures.node("c"))).isFalse();
+        assertThat(some.involves(SOURCE)).isTrue();
     }
 
     private static TransferHeader sentAs(long number, String... takers) {
         TransferId id = new TransferId(ID.source(), ID.incarnation(), number);
         return new TransferHeader(
-                id, SOURCE, "f", 1, FileMetadata.UNKNOWN, 16384, 1, Optional.of(new RecipientSet(List.of(takers))));
+                id,
+                SOURCE,
+                "f",
+                1,
+                FileMetadata.UNKNOWN,
+                16384,
+                1,
+                new RecipientSet(List.of(takers)),
+                TransferKind.File.UNORDERED);
     }
 
     @Test
@@ -114,7 +122,16 @@ class TransferHeaderTest {
     @Test
     void refusesASourceThatIsNotTheIds() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TransferHeader(ID, Fixtures.node("x"), "f", 1, FileMetadata.UNKNOWN, 16384, 1))
+                .isThrownBy(() -> new TransferHeader(
+                        ID,
+                        Fixtures.node("x"),
+                        "f",
+                        1,
+                        FileMetadata.UNKNOWN,
+                        16384,
+                        1,
+                        RecipientSet.ALL,
+                        TransferKind.File.UNORDERED))
                 .withMessageContaining("claims the source x");
     }
 

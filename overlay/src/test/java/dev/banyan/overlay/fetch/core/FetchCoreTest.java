@@ -7,8 +7,10 @@ import dev.banyan.overlay.bulk.coordinator.TransferEndCause;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +36,8 @@ class FetchCoreTest {
                 FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
-                Optional.empty(),
-                Optional.of(new OriginFetch(KEY, grant)));
+                RecipientSet.ALL,
+                new TransferKind.Fetched(new OriginFetch(KEY, grant)));
     }
 
     private TransferHeader downloading() {

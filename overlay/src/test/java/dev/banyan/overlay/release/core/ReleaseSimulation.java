@@ -1,12 +1,13 @@
 package dev.banyan.overlay.release.core;
 
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.Release;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -157,7 +159,7 @@ final class ReleaseSimulation {
     }
 
     private void offer(Command command, Node node) {
-        if (node.up && command.header().takers().include(node.name)) {
+        if (node.up && command.header().recipients().include(node.name)) {
             inFlight.add(new Delivery(command, node));
         }
     }
@@ -183,8 +185,8 @@ final class ReleaseSimulation {
     private void send(VersionId version) {
         Node sender = nodes.get(random.nextInt(2));
         if (sender.up) {
-            Release release = new Release(Release.FORMAT, version.manifest(), 1, random.nextInt(3), false);
-            begin(sender, select(), version, release, Optional.empty());
+            DirectoryHeader release = DirectoryHeader.of(version.manifest(), 1, random.nextInt(3), false);
+            begin(sender, select(), version, millis -> new TransferKind.Release(release, millis), Optional.empty());
         }
     }
 
@@ -207,8 +209,13 @@ final class ReleaseSimulation {
         }
         if (sender.up) {
             counts.rollbacks++;
-            Release release = Release.rollback(plan.version().manifest(), plan.offer(), 0);
-            begin(sender, selection, plan.version(), release, Optional.of(plan));
+
+            begin(
+                    sender,
+                    selection,
+                    plan.version(),
+                    millis -> TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), millis),
+                    Optional.of(plan));
         }
     }
 
@@ -219,7 +226,11 @@ final class ReleaseSimulation {
     }
 
     private void begin(
-            Node sender, List<String> selection, VersionId version, Release release, Optional<RollbackPlan> plan) {
+            Node sender,
+            List<String> selection,
+            VersionId version,
+            LongFunction<TransferKind> kindAt,
+            Optional<RollbackPlan> plan) {
         List<Node> asked = new ArrayList<>(asked(selection));
         asked.add(sender);
         for (Node node : asked) {
@@ -232,13 +243,12 @@ final class ReleaseSimulation {
                 new TransferId(sender.name, sender.incarnation, commands.size()),
                 new NodeId(sender.name, sender.incarnation, "127.0.0.1:1"),
                 "app",
-                release.tableBytes(),
+                plan.isPresent() ? 0 : 1,
                 FileMetadata.UNKNOWN,
                 TransferHeader.CHUNK_BYTES_MIN,
                 1,
-                Optional.of(new RecipientSet(selection)),
-                Optional.empty(),
-                Optional.of(release.sentAt(sender.clock.next(nowMillis + sender.skewMillis))));
+                new RecipientSet(selection),
+                kindAt.apply(sender.clock.next(nowMillis + sender.skewMillis)));
         Command command =
                 new Command(commands.size(), header, version, plan, (BitSet) sender.heard.clone(), new TreeMap<>());
         hear(sender, command);
@@ -315,7 +325,7 @@ final class ReleaseSimulation {
 
     private Version copy(int number, Command command, ReleaseStamp stamp) {
         TransferHeader header = command.header();
-        int keep = header.release().orElseThrow().keepVersions();
+        int keep = TransferKind.Directory.of(header).directory().keepVersions();
         boolean forAll = command.plan().isEmpty() && header.isForAll();
         return new Version(number, command.version(), Optional.empty(), stamp, forAll, keep, nowMillis);
     }

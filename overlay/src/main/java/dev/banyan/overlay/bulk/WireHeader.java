@@ -1,0 +1,189 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link TransferHeader} on the wire: an array of these components, in this order. The wire has no field for the {@link TransferKind};
+ * the optional fields encode it, and only this class knows how.
+ *
+ * @param recipients empty for all members
+ * @param origin set for fetched content
+ * @param directory set for a release, supply, rollback or dry run
+ * @param pipedBytesMax set for piped input
+ * @param sentMillis the clock reading of a single file; older nodes neither send nor relay it
+ */
+record WireHeader(
+        TransferId id,
+        NodeId source,
+        String fileName,
+        long fileBytes,
+        FileMetadata metadata,
+        int chunkBytes,
+        int stripes,
+        Optional<RecipientSet> recipients,
+        Optional<OriginFetch> origin,
+        Optional<DirectoryFields> directory,
+        Optional<Long> pipedBytesMax,
+        Optional<Long> sentMillis) {
+    /** Added to the format of a supply, so that older nodes reject it instead of making it current. */
+    private static final int SUPPLY_OFFSET = 500;
+
+    /** Added to the format of a dry run, so that older nodes reject it instead of waiting for chunks. */
+    private static final int DRY_RUN_OFFSET = 1000;
+
+    /** Stands in for the directory in the dry run of a single file. */
+    private static final DirectoryHeader NO_DIRECTORY = DirectoryHeader.of("0".repeat(64), 0, 0, false);
+
+    /**
+     * A {@link DirectoryHeader} on the wire. Older nodes omit the last two components.
+     *
+     * @param format of the manifest, plus the offset of a supply or a dry run
+     * @param manifestBytes 0 for a rollback, and for the dry run of a single file
+     */
+    record DirectoryFields(
+            int format,
+            String version,
+            long manifestBytes,
+            int keepVersions,
+            boolean withOwners,
+            Optional<Long> sentMillis,
+            Optional<RollbackTarget> rollbackTarget) {
+        private TransferKind toKind() {
+            if (format > DRY_RUN_OFFSET) {
+                return new TransferKind.DryRun(
+                        manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_OFFSET)));
+            }
+            if (manifestBytes == 0) {
+                return new TransferKind.Rollback(toDirectory(0), sentMillis.orElse(0L), rollbackTarget);
+            }
+            return format == DirectoryHeader.FORMAT + SUPPLY_OFFSET
+                    ? new TransferKind.Supply(toDirectory(SUPPLY_OFFSET))
+                    : new TransferKind.Release(toDirectory(0), sentMillis.orElse(0L));
+        }
+
+        private DirectoryHeader toDirectory(int offset) {
+            return new DirectoryHeader(format - offset, version, manifestBytes, keepVersions, withOwners);
+        }
+    }
+
+    static WireHeader of(TransferHeader header) {
+        return header.kind().accept(new Encoder(header));
+    }
+
+    /** Returns the header, or throws {@link IllegalArgumentException} if a field is invalid. */
+    TransferHeader toHeader() {
+        return new TransferHeader(
+                id,
+                source,
+                fileName,
+                fileBytes,
+                metadata,
+                chunkBytes,
+                stripes,
+                recipients.orElse(RecipientSet.ALL),
+                toKind());
+    }
+
+    private TransferKind toKind() {
+        if (Stream.of(origin, directory, pipedBytesMax)
+                        .filter(Optional::isPresent)
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException("the header of " + id + " has the fields of several kinds of transfer");
+        }
+        if (origin.isPresent()) {
+            return new TransferKind.Fetched(origin.get());
+        }
+        if (directory.isPresent()) {
+            return directory.get().toKind();
+        }
+        long millis = Math.max(0, sentMillis.orElse(0L));
+        return pipedBytesMax.isPresent()
+                ? new TransferKind.Piped(pipedBytesMax.get(), millis)
+                : new TransferKind.File(millis);
+    }
+
+    private record Encoder(TransferHeader header) implements TransferKind.Visitor<WireHeader> {
+        @Override
+        public WireHeader file(TransferKind.File kind) {
+            return wire(null, null, null, kind.sentMillis());
+        }
+
+        @Override
+        public WireHeader piped(TransferKind.Piped kind) {
+            return wire(null, null, kind.bytesMax(), kind.sentMillis());
+        }
+
+        @Override
+        public WireHeader fetched(TransferKind.Fetched kind) {
+            return wire(kind.fetch(), null, null, 0);
+        }
+
+        @Override
+        public WireHeader release(TransferKind.Release kind) {
+            return directory(kind.directory(), 0, Optional.empty());
+        }
+
+        @Override
+        public WireHeader supply(TransferKind.Supply kind) {
+            return directory(kind.directory(), SUPPLY_OFFSET, Optional.empty());
+        }
+
+        @Override
+        public WireHeader rollback(TransferKind.Rollback kind) {
+            return directory(kind.directory(), 0, kind.target());
+        }
+
+        @Override
+        public WireHeader dryRun(TransferKind.DryRun kind) {
+            return directory(kind.directory().orElse(NO_DIRECTORY), DRY_RUN_OFFSET, Optional.empty());
+        }
+
+        private WireHeader directory(DirectoryHeader directory, int offset, Optional<RollbackTarget> target) {
+            DirectoryFields fields = new DirectoryFields(
+                    directory.format() + offset,
+                    directory.version(),
+                    directory.manifestBytes(),
+                    directory.keepVersions(),
+                    directory.withOwners(),
+                    ifKnown(header.kind().sentMillis()),
+                    target);
+            return wire(null, fields, null, 0);
+        }
+
+        private WireHeader wire(
+                @Nullable OriginFetch origin,
+                @Nullable DirectoryFields directory,
+                @Nullable Long pipedBytesMax,
+                long sentMillis) {
+            return new WireHeader(
+                    header.id(),
+                    header.source(),
+                    header.fileName(),
+                    header.fileBytes(),
+                    header.metadata(),
+                    header.chunkBytes(),
+                    header.stripes(),
+                    Optional.of(header.recipients()).filter(recipients -> !recipients.areAll()),
+                    Optional.ofNullable(origin),
+                    Optional.ofNullable(directory),
+                    Optional.ofNullable(pipedBytesMax),
+                    ifKnown(sentMillis));
+        }
+
+        private static Optional<Long> ifKnown(long millis) {
+            return millis == 0 ? Optional.empty() : Optional.of(millis);
+        }
+    }
+}

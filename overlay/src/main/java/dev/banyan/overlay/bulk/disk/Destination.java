@@ -1,0 +1,218 @@
+package dev.banyan.overlay.bulk.disk;
+
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+
+/**
+ * Where and how a recipient stores the content of one transfer: as a file, as a version of a directory, or not at all. {@link #of} selects
+ * the implementation by the kind of the transfer and does not access the disk. All other methods block.
+ */
+public abstract class Destination {
+    final Path directory;
+    final TransferHeader header;
+    final FileOpener opener;
+
+    private Destination(Path directory, TransferHeader header, FileOpener opener) {
+        this.directory = directory;
+        this.header = header;
+        this.opener = opener;
+    }
+
+    /**
+     * Selects the destination of a transfer.
+     *
+     * @param directory the receive directory, or the cache directory for fetched content
+     */
+    public static Destination of(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
+        return header.kind().accept(new TransferKind.Visitor<Destination>() {
+            @Override
+            public Destination file(TransferKind.File kind) {
+                return new SingleFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination piped(TransferKind.Piped kind) {
+                return new SingleFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination fetched(TransferKind.Fetched kind) {
+                return new CacheFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination release(TransferKind.Release kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination supply(TransferKind.Supply kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination rollback(TransferKind.Rollback kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination dryRun(TransferKind.DryRun kind) {
+                return new ReadOnly(of(directory, kind.realHeader(header), store, opener));
+            }
+        });
+    }
+
+    /**
+     * Checks that the content can be stored under its name, and changes nothing.
+     *
+     * @return the path that the content will have
+     */
+    public abstract Path requireTarget() throws StoreException;
+
+    /** Fails unless the file system has room for all of the content. */
+    public void requireSpace() throws StoreException {
+        IncomingFile.checkSpace(directory, header.fileName(), header.bytesMin());
+    }
+
+    /**
+     * Creates the temporary file, or resumes a partial copy.
+     *
+     * @param keepsPartialCopies whether the settings keep the partial copies of single files
+     */
+    public abstract IncomingFile open(boolean keepsPartialCopies) throws StoreException;
+
+    /** Opens the version that is at the target now, as the basis of a delta transfer. The caller closes it. */
+    public Optional<SourceContent> previousVersion(Path target) throws IOException {
+        return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+                ? Optional.of(SourceFile.open(target, opener))
+                : Optional.empty();
+    }
+
+    /** Opens stored content that may be identical to the incoming content. */
+    Optional<ExistingFile> existing(Path target) {
+        return ExistingFile.of(target, header, opener);
+    }
+
+    /** The directory into which the content is unpacked; empty if the temporary file itself is the result. */
+    Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+        return Optional.empty();
+    }
+
+    /** Adds advice to a failure, if there is any. */
+    StoreException explain(StoreException failure) {
+        return failure;
+    }
+
+    private static class SingleFile extends Destination {
+        SingleFile(Path directory, TransferHeader header, FileOpener opener) {
+            super(directory, header, opener);
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            return IncomingFile.checkedTarget(directory, StoredName.of(header));
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            if (keepsPartialCopies) {
+                requireTarget();
+                return IncomingFile.resume(this);
+            }
+            String token = Digests.token(header.id().toString());
+            return IncomingFile.open(
+                    directory, header.fileName(), token, header.fileBytes(), header.bytesMin(), opener);
+        }
+    }
+
+    /** Always resumable, because another member may take over the download. */
+    private static final class CacheFile extends SingleFile {
+        CacheFile(Path directory, TransferHeader header, FileOpener opener) {
+            super(directory, header, opener);
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            return super.open(true);
+        }
+    }
+
+    private static final class Version extends Destination {
+        private final DirectoryStore store;
+
+        Version(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
+            super(directory, header, opener);
+            this.store = store;
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            IncomingFile.checkDirectory(directory);
+            Path target = SafeName.resolve(directory, header.fileName());
+            store.require(target, header);
+            return target;
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            requireTarget();
+            PartialCopyCleaner.removeOthers(directory, header);
+            return IncomingFile.resume(this);
+        }
+
+        @Override
+        public Optional<SourceContent> previousVersion(Path target) throws IOException {
+            return store.previous(target);
+        }
+
+        @Override
+        Optional<ExistingFile> existing(Path target) {
+            return store.existing(target, header).map(found -> ExistingFile.of(found, header));
+        }
+
+        @Override
+        Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+            return Optional.of(store.receive(target, header, name.tree(), part, stored));
+        }
+
+        @Override
+        StoreException explain(StoreException failure) {
+            return failure.kind() == Kind.DISK_FULL
+                    ? store.diskFull(directory.resolve(header.fileName()), header.fileBytes(), failure)
+                    : failure;
+        }
+    }
+
+    /** Answers as the destination of the real transfer would, but cannot be written. */
+    private static final class ReadOnly extends Destination {
+        private final Destination real;
+
+        ReadOnly(Destination real) {
+            super(real.directory, real.header, real.opener);
+            this.real = real;
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            return real.requireTarget();
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            throw new StoreException(Kind.IO, "the dry run " + header.id() + " stores nothing");
+        }
+
+        @Override
+        public Optional<SourceContent> previousVersion(Path target) throws IOException {
+            return real.previousVersion(target);
+        }
+    }
+}

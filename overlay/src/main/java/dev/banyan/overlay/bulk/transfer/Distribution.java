@@ -1,0 +1,35 @@
+package dev.banyan.overlay.bulk.transfer;
+
+/** How members become recipients of a transfer. Every member learns of every transfer, whether it is a recipient or not. */
+public enum Distribution {
+    /** The source names the recipients. */
+    PUSH(true, false),
+
+    /** Members join when one of their clients requests the content. */
+    ON_DEMAND(false, true),
+
+    /** The source names recipients, and other members join on demand. */
+    PRELOAD(true, true);
+
+    private final boolean namesRecipients;
+    private final boolean isOpen;
+
+    Distribution(boolean namesRecipients, boolean isOpen) {
+        this.namesRecipients = namesRecipients;
+        this.isOpen = isOpen;
+    }
+
+    /** Whether the members in the header receive the content without requesting it. */
+    boolean namesRecipients() {
+        return namesRecipients;
+    }
+
+    /**
+     * Whether any member can join or leave the transfer at any time. A member then cannot tell which of its tree neighbours are recipients,
+     * so links follow the root's plan only. An open transfer also needs no orphaned offer: after its source has gone, the next request starts
+     * a new one.
+     */
+    public boolean isOpen() {
+        return isOpen;
+    }
+}

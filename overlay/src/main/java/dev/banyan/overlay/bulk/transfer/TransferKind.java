@@ -1,0 +1,347 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The kind of a transfer, with the data and the rules that are specific to it. The codec derives the kind from the wire fields when it
+ * decodes a header.
+ *
+ * <p>The default methods describe a single file. Code that needs a different implementation for each kind, such as a source or a sink,
+ * selects it once with a {@link Visitor}.
+ */
+public sealed interface TransferKind {
+    /** Calls the visitor's method for this kind. */
+    <R> R accept(Visitor<R> visitor);
+
+    /** The clock reading of the {@link ReleaseStamp}; 0 if the kind is unordered, or an older source or relay omitted it. */
+    default long sentMillis() {
+        return 0;
+    }
+
+    /** How members become recipients. */
+    default Distribution distribution() {
+        return Distribution.PUSH;
+    }
+
+    /** The key that identifies the content regardless of its source; empty if the source and the file name identify it. */
+    default Optional<String> cacheKey() {
+        return Optional.empty();
+    }
+
+    /** Orders the downloads of one cache key: when one fails, the next has a higher epoch. 0 without a cache key. */
+    default long leaseEpoch() {
+        return 0;
+    }
+
+    /** Whether the source has all of the content when it announces the transfer. */
+    default boolean isCompleteAtStart() {
+        return true;
+    }
+
+    /** Whether the header states the exact length. If not, it states an upper bound, and {@link BulkFrame.End} follows. */
+    default boolean announcesLength() {
+        return true;
+    }
+
+    /** Whether chunks follow the digest pages. */
+    default boolean sendsChunks() {
+        return true;
+    }
+
+    /** Whether recipients run their hook for it. */
+    default boolean runsHooks() {
+        return true;
+    }
+
+    /** Whether it concerns the versions of a directory. */
+    default boolean isDirectory() {
+        return false;
+    }
+
+    /** How long the finished transfer remains available to late members, given the setting {@code banyan.bulk.keep}. */
+    default Duration offerTime(Duration keep) {
+        return keep;
+    }
+
+    /**
+     * Identifies a partial copy across transfers and restarts. File names on disk are derived from it, so it must not change.
+     *
+     * @param name the source's name and the file name, separated by a slash
+     */
+    default String resumeKey(String name, long fileBytes) {
+        return name + "/" + fileBytes;
+    }
+
+    /** This kind without the data that older relays drop. */
+    default TransferKind essentials() {
+        return this;
+    }
+
+    /** Throws {@link IllegalArgumentException} if this kind contradicts the name or the size in its header. */
+    default void validate(String fileName, long fileBytes) {}
+
+    /** A single file that is complete at its source. */
+    record File(long sentMillis) implements TransferKind {
+        /** A file without a position in the order of sends. */
+        public static final File UNORDERED = new File(0);
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.file(this);
+        }
+
+        @Override
+        public TransferKind essentials() {
+            return UNORDERED;
+        }
+    }
+
+    /**
+     * A single file that is sent while its source is still reading it from a pipe.
+     *
+     * @param bytesMax upper bound of its length
+     */
+    record Piped(long bytesMax, long sentMillis) implements TransferKind {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.piped(this);
+        }
+
+        @Override
+        public boolean isCompleteAtStart() {
+            return false;
+        }
+
+        @Override
+        public boolean announcesLength() {
+            return false;
+        }
+
+        @Override
+        public String resumeKey(String name, long fileBytes) {
+            return name + "/stream";
+        }
+
+        @Override
+        public TransferKind essentials() {
+            return new Piped(bytesMax, 0);
+        }
+
+        @Override
+        public void validate(String fileName, long fileBytes) {
+            if (fileBytes > bytesMax) {
+                throw new IllegalArgumentException(
+                        "piped input of at most " + bytesMax + " bytes cannot have " + fileBytes);
+            }
+        }
+    }
+
+    /** Content that the source downloads from an origin and shares with the members that request it. */
+    record Fetched(OriginFetch fetch) implements TransferKind {
+        /** Members can request the content only after its announcement, so it needs some time even if nothing else is kept. */
+        private static final Duration OFFER_TIME_MIN = Duration.ofSeconds(10);
+
+        /** The kind of a header that is known to be of this kind. */
+        public static Fetched of(TransferHeader header) {
+            return (Fetched) header.kind();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.fetched(this);
+        }
+
+        @Override
+        public Distribution distribution() {
+            return fetch.preloaded() ? Distribution.PRELOAD : Distribution.ON_DEMAND;
+        }
+
+        @Override
+        public Optional<String> cacheKey() {
+            return Optional.of(fetch.key());
+        }
+
+        @Override
+        public long leaseEpoch() {
+            return fetch.grant();
+        }
+
+        @Override
+        public boolean isCompleteAtStart() {
+            return false;
+        }
+
+        @Override
+        public boolean runsHooks() {
+            return false;
+        }
+
+        @Override
+        public Duration offerTime(Duration keep) {
+            return keep.compareTo(OFFER_TIME_MIN) < 0 ? OFFER_TIME_MIN : keep;
+        }
+
+        @Override
+        public String resumeKey(String name, long fileBytes) {
+            return "origin/" + fetch.key() + "/" + fileBytes;
+        }
+    }
+
+    /** The kinds that concern one version of a directory. */
+    sealed interface Directory extends TransferKind {
+        /** The kind of a header that is known to concern a directory. */
+        static Directory of(TransferHeader header) {
+            return (Directory) header.kind();
+        }
+
+        /** Describes the version. */
+        DirectoryHeader directory();
+
+        /** Calls the visitor's method for this kind. */
+        <R> R acceptDirectory(DirectoryVisitor<R> visitor);
+
+        @Override
+        default <R> R accept(Visitor<R> visitor) {
+            return acceptDirectory(visitor);
+        }
+
+        @Override
+        default boolean isDirectory() {
+            return true;
+        }
+
+        /** Includes the version, because the same offset means another file in another version. */
+        @Override
+        default String resumeKey(String name, long fileBytes) {
+            return name + "/" + fileBytes + "/" + directory().version();
+        }
+
+        @Override
+        default void validate(String fileName, long fileBytes) {
+            if (directory().manifestBytes() > fileBytes) {
+                throw new IllegalArgumentException("a manifest of "
+                        + directory().manifestBytes() + " bytes does not fit into a transfer of " + fileBytes);
+            }
+        }
+    }
+
+    /** A version of a directory that becomes current on each recipient. */
+    record Release(DirectoryHeader directory, long sentMillis) implements Directory {
+        @Override
+        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+            return visitor.release(this);
+        }
+
+        @Override
+        public TransferKind essentials() {
+            return new Release(directory, 0);
+        }
+    }
+
+    /** A version of a directory for a member that needs it for a rollback. The member stores it without making it current. */
+    record Supply(DirectoryHeader directory) implements Directory {
+        @Override
+        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+            return visitor.supply(this);
+        }
+    }
+
+    /**
+     * An instruction to make a stored version current. It has no content, not even a manifest.
+     *
+     * @param target empty if the source or a relay is an older node
+     */
+    record Rollback(DirectoryHeader directory, long sentMillis, Optional<RollbackTarget> target) implements Directory {
+        /** A rollback to the version with that manifest digest. */
+        public static Rollback to(String version, RollbackTarget target, long sentMillis) {
+            return new Rollback(DirectoryHeader.of(version, 0, 0, false), sentMillis, Optional.of(target));
+        }
+
+        /** The kind of a header that is known to be of this kind. */
+        public static Rollback of(TransferHeader header) {
+            return (Rollback) header.kind();
+        }
+
+        @Override
+        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+            return visitor.rollback(this);
+        }
+
+        @Override
+        public TransferKind essentials() {
+            return new Rollback(directory, 0, Optional.empty());
+        }
+    }
+
+    /**
+     * Sends only the digests of a file or release. Each recipient reports how many bytes it would need, and changes nothing.
+     *
+     * @param directory the version that would be released; empty for a single file
+     */
+    record DryRun(Optional<DirectoryHeader> directory) implements TransferKind {
+        /** Precedes the file name in the header, so that a dry run supersedes no real transfer. Part of the wire format. */
+        private static final String NAME_PREFIX = "rehearsal of ";
+
+        /**
+         * The header that announces this dry run of a transfer.
+         *
+         * @throws IllegalArgumentException if the file name is too long for the prefix
+         */
+        public TransferHeader headerFor(TransferHeader real) {
+            return real.as(NAME_PREFIX + real.fileName(), this);
+        }
+
+        /** The inverse of {@link #headerFor}: the header of the transfer that would be sent. */
+        public TransferHeader realHeader(TransferHeader dryRun) {
+            return dryRun.as(dryRun.fileName().substring(NAME_PREFIX.length()), realKind());
+        }
+
+        private TransferKind realKind() {
+            return directory
+                    .<TransferKind>map(version -> new Release(version, 0))
+                    .orElse(File.UNORDERED);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.dryRun(this);
+        }
+
+        @Override
+        public boolean sendsChunks() {
+            return false;
+        }
+
+        @Override
+        public Duration offerTime(Duration keep) {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public void validate(String fileName, long fileBytes) {
+            String realName = fileName.startsWith(NAME_PREFIX) ? fileName.substring(NAME_PREFIX.length()) : "";
+            realKind().validate(TransferHeader.requireFileName(realName), fileBytes);
+        }
+    }
+
+    /** One method for each kind of {@link Directory}. */
+    interface DirectoryVisitor<R> {
+        R release(Release kind);
+
+        R supply(Supply kind);
+
+        R rollback(Rollback kind);
+    }
+
+    /** One method for each kind. */
+    interface Visitor<R> extends DirectoryVisitor<R> {
+        R file(File kind);
+
+        R piped(Piped kind);
+
+        R fetched(Fetched kind);
+
+        R dryRun(DryRun kind);
+    }
+}

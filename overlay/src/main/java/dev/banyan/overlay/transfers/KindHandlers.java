@@ -1,0 +1,189 @@
+package dev.banyan.overlay.transfers;
+
+import dev.banyan.overlay.bulk.ContentSink;
+import dev.banyan.overlay.bulk.TransferRunner;
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.release.ReceiveStorage;
+import dev.banyan.overlay.release.Releases;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Selects the {@link KindHandler} of one transfer. This is where the kinds are connected to their features. */
+final class KindHandlers implements TransferKind.Visitor<KindHandler> {
+    private final TransferHeader header;
+    private final TransferWiring wiring;
+    private final ReceiveStorage storage;
+    private final Releases releases;
+    private final FetchHandler fetches;
+
+    private KindHandlers(
+            TransferHeader header,
+            TransferWiring wiring,
+            ReceiveStorage storage,
+            Releases releases,
+            FetchHandler fetches) {
+        this.header = header;
+        this.wiring = wiring;
+        this.storage = storage;
+        this.releases = releases;
+        this.fetches = fetches;
+    }
+
+    static KindHandler select(
+            TransferHeader header,
+            TransferWiring wiring,
+            ReceiveStorage storage,
+            Releases releases,
+            FetchHandler fetches) {
+        return header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches));
+    }
+
+    @Override
+    public KindHandler file(TransferKind.File kind) {
+        return new FileHandler();
+    }
+
+    @Override
+    public KindHandler piped(TransferKind.Piped kind) {
+        return new FileHandler();
+    }
+
+    @Override
+    public KindHandler fetched(TransferKind.Fetched kind) {
+        return new FetchedHandler();
+    }
+
+    @Override
+    public KindHandler release(TransferKind.Release kind) {
+        return new PushHandler();
+    }
+
+    @Override
+    public KindHandler supply(TransferKind.Supply kind) {
+        return new SupplyHandler();
+    }
+
+    @Override
+    public KindHandler rollback(TransferKind.Rollback kind) {
+        return new RollbackHandler();
+    }
+
+    @Override
+    public KindHandler dryRun(TransferKind.DryRun kind) {
+        return new DryRunHandler();
+    }
+
+    /** Stores the content in the receive directory, or only relays it if there is none. */
+    private class PushHandler implements KindHandler {
+        /** Empty also for a transfer of this node or of an earlier incarnation. */
+        private final Optional<Path> directory =
+                header.source().name().equals(wiring.self().name()) ? Optional.empty() : storage.directory();
+
+        @Override
+        public final TransferRunner createRunner(Start start) {
+            return directory
+                    .map(path -> receive(start, path))
+                    .orElseGet(() -> TransferRunner.relay(start.parts(), start.core(), ReceiveStorage.NO_DIRECTORY));
+        }
+
+        TransferRunner receive(Start start, Path path) {
+            return receiveAfter(CompletableFuture.completedFuture(null), start, path);
+        }
+
+        final TransferRunner receiveAfter(CompletableFuture<Void> ready, Start start, Path path) {
+            return TransferRunner.receive(
+                    start.parts(),
+                    start.core(),
+                    path,
+                    start.content(),
+                    CompletableFuture.allOf(wiring.factory().predecessorsClosed(header), ready));
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, directory);
+        }
+    }
+
+    /** Commits the file only if no later send of its name has taken effect. */
+    private final class FileHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            start.completion().delivers(storage.files().announced(wiring.group().name(), path, header));
+            return super.receive(start, path);
+        }
+    }
+
+    /** Accepts only a version that this member has requested. */
+    private final class SupplyHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            Optional<Runnable> whenSettled = releases.supply().accept(header);
+            if (whenSettled.isEmpty()) {
+                return TransferRunner.relay(start.parts(), start.core(), "this member has not requested that version");
+            }
+            var unused = start.settled().thenRun(whenSettled.get());
+            return super.receive(start, path);
+        }
+
+        /** Nothing appears under the name of a supply, so it has no path. */
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, Optional.empty());
+        }
+    }
+
+    /** First obtains the version from another member, if necessary. */
+    private final class RollbackHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            return receiveAfter(releases.supply().obtain(header, path), start, path);
+        }
+    }
+
+    private final class DryRunHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            return TransferRunner.dryRun(start.parts(), start.core(), path);
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            // A dry run changes nothing, so it is not listed.
+        }
+    }
+
+    /** Delegates to the cache. */
+    private final class FetchedHandler implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return fetches.run(start.parts(), start.core());
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, Optional.empty());
+        }
+
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return fetches.started(header, closed);
+        }
+
+        @Override
+        public void stateChanged(MemberState state) {
+            fetches.stateChanged(header, state);
+        }
+
+        /** The next download of the key resumes the partial copy, unless its content is wrong. */
+        @Override
+        public boolean ended(CoordinatorEffect.End end) {
+            fetches.ended(header, end);
+            return end.mayReturn() || !end.isWrongContent();
+        }
+    }
+}
