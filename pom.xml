@@ -528,11 +528,8 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <failOnWarning>true</failOnWarning>
               <compilerArgs>
                 <arg>${banyan.javac.concat}</arg>
-                <!-- Signals need sun.misc.Signal, and no annotation suppresses the warning about it. -->
-                <arg>-XDignore.symbol.file</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -569,7 +566,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The formatter reaches into javac: this version runs on 17, so the format is judged there alone. -->
+    <!-- Checks that run only on JDK 17: the formatter depends on javac's internals, and newer compilers add warnings of their own. -->
     <profile>
       <id>format</id>
       <activation>
@@ -578,6 +575,9 @@
           <name>!banyan.quick</name>
         </property>
       </activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
       <build>
         <plugins>
           <plugin>
