@@ -1,5 +1,6 @@
 package dev.banyan.bench.distribute;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,6 +34,7 @@ class DistributeBenchTest {
     }
 
     @Test
+    @Tag("long")
     void plainCopiesTakeTheTimeThatTheirLinksAllowAndTheNetworkIsGoneAfterwards() {
         DistributeOptions options = new DistributeOptions(
                 List.of(Contestant.STAR, Contestant.CHAIN),
@@ -74,6 +76,7 @@ class DistributeBenchTest {
     }
 
     @Test
+    @Tag("long")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
         DistributeOptions options = new DistributeOptions(
                 List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0);

@@ -1,5 +1,6 @@
 package dev.banyan.bench.distribute;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code banyan bench distribute} with Banyan itself, and what it says where it cannot make hosts. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a script takes the place of ip")
+@Tag("long")
 class DistributeCommandTest {
     private static final String NEEDS =
             "banyan: cannot create a network of 4 hosts, which requires root, ip and tc with tbf: ";

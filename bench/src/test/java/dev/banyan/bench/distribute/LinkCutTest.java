@@ -1,5 +1,6 @@
 package dev.banyan.bench.distribute;
 
+import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** With hosts that are network namespaces; skipped where this user or this system cannot make them. */
+@Tag("long")
 class LinkCutTest {
     private static final int BYTES = 16 << 20;
     private static final BitRate RATE = new BitRate(40_000_000);

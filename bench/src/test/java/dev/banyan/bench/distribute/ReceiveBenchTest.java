@@ -1,5 +1,6 @@
 package dev.banyan.bench.distribute;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceiveBenchTest {
     @Test
+    @Tag("long")
     void aNodeAndAPlainRelayBothPassAFileOnAndTheirTimesAreCompared() {
         ReceiveReport report = new ReceiveBench(new ReceiveOptions(1 << 20, 1, 0), DistributeBenchTest.SILENT).run();
         assertThat(report.banyan().cpuSecondsPerGb().median()).isPositive();

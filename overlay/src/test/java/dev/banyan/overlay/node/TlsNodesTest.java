@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -105,6 +106,7 @@ class TlsNodesTest {
 
     /** First all trust both authorities, then each shows a certificate of the new one, then nobody trusts the old one any more. */
     @Test
+    @Tag("long")
     void aClusterGoesOverToAnotherAuthorityUnderLoadAndLosesNothing() throws Exception {
         TestAuthority old = new TestAuthority(Files.createDirectory(directory.resolve("old")), "old");
         TestAuthority next = new TestAuthority(Files.createDirectory(directory.resolve("next")), "next");

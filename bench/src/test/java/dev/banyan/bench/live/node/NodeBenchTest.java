@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +32,7 @@ class NodeBenchTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("long")
     void tellsWhatANodeCostsAndNamesWhoIsLeftOut() {
         NodeReport report = new NodeBench(brief(1, Contestant.BANYAN, Contestant.JGROUPS), watcher).run();
 
@@ -52,6 +54,7 @@ class NodeBenchTest {
     }
 
     @Test
+    @Tag("long")
     void applicationsJoinEachOther() {
         NodeCosts embedded = new NodeBench(brief(2, Contestant.EMBEDDED), watcher)
                 .run()

@@ -3,6 +3,8 @@ package dev.banyan.dist.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.Recording;
@@ -32,6 +34,42 @@ class ReleasedTypesTest {
         Recording recording = Recording.of("types");
         recording.propose(shapes);
         assertThat(shapes).containsAll(recording.lines());
+    }
+
+    /** A quick subset of what japicmp checks; it needs no build of the release. */
+    @Test
+    void releasedMembersRemainAndInterfacesGainNoAbstractMethod() throws IOException {
+        List<String> signatures = Product.classes().stream()
+                .filter(type -> type.getPackageName().equals("dev.banyan.overlay"))
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .flatMap(ReleasedTypesTest::signatures)
+                .map(signature -> signature.replaceAll("\\b([a-z]\\w*\\.)+(?=[A-Z])", ""))
+                .sorted()
+                .toList();
+        Recording recording = Recording.of("signatures");
+        recording.propose(signatures);
+        assertThat(signatures).containsAll(recording.lines());
+    }
+
+    private static Stream<String> signatures(JavaClass type) {
+        List<JavaMember> members = type.getMembers().stream()
+                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+                .filter(member -> !member.getModifiers().contains(JavaModifier.SYNTHETIC))
+                .toList();
+        List<String> required = members.stream()
+                .filter(member -> member.getModifiers().contains(JavaModifier.ABSTRACT))
+                .map(member -> member.getFullName().substring(type.getName().length() + 1))
+                .sorted()
+                .toList();
+        return Stream.concat(
+                members.stream().map(ReleasedTypesTest::signature),
+                required.isEmpty() ? Stream.empty() : Stream.of(type.getName() + " requires " + required));
+    }
+
+    private static String signature(JavaMember member) {
+        return member instanceof JavaMethod method
+                ? method.getFullName() + " " + method.getReturnType().getName()
+                : member.getFullName();
     }
 
     private static Optional<Stream<String>> parts(Class<?> type) {

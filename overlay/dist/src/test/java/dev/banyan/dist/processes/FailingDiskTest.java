@@ -1,5 +1,6 @@
 package dev.banyan.dist.processes;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes in a line; the one in the middle has a small file system of its own to receive into, which takes no more. It is mounted in
  * the namespace of that process and is gone with it. Skipped where this user or this system cannot make such a namespace.
  */
+@Tag("long")
 class FailingDiskTest {
     private static final List<String> OWN_MOUNTS = List.of("unshare", "--map-root-user", "--mount");
     private static final int FILE_BYTES = 7_000_000;

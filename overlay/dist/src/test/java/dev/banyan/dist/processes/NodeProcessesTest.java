@@ -1,5 +1,6 @@
 package dev.banyan.dist.processes;
 
+import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Five nodes in processes of their own send files while some of them are killed, frozen, restarted or told to end. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "signals")
+@Tag("long")
 class NodeProcessesTest {
     private static final String SETTINGS = """
             tree.fan-out = 2

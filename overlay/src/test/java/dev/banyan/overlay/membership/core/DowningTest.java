@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.tree.Cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.membership.core.ClusterPicture.Observation;
@@ -279,7 +280,7 @@ class DowningTest {
 
     @Test
     void ofTwoPartsExactlyOneStaysAndStaysWhole() {
-        for (int seed = 1; seed <= 500; seed++) {
+        for (int seed = 1; seed <= Cases.seeds(500); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Set<String> one = new TreeSet<>(Set.of("b"));
             Set<String> other = new TreeSet<>(Set.of("c"));

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.release.core;
 
+import dev.banyan.tree.Cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReleaseSimulationTest {
-    private static final int SEQUENCES = 10_000;
+    private static final int SEQUENCES = Cases.count("banyan.releases", 10_000);
 
     @Test
     void whatCommandsReportEqualsWhatMembersHave() {

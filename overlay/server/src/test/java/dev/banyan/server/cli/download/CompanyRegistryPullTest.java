@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A registry with a certificate of a private CA, behind a firewall that admits only tinyproxy. Runs where the programs are installed. */
 @EnabledIf("areInstalled")
+@Tag("long")
 class CompanyRegistryPullTest extends ImagePullFixture {
     /** The source address of the proxy's connections. */
     private static final String PROXY_ADDRESS = "127.0.0.2";

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Docker's registry and skopeo, where they are installed, with real nodes between them. */
 @EnabledIf("areInstalled")
+@Tag("long")
 class ImagePullTest extends ImagePullFixture {
     static boolean areInstalled() {
         return isOnPath("docker-registry", "skopeo");
