@@ -1,6 +1,5 @@
 package dev.banyan.bench.distribute;
 
-import org.junit.jupiter.api.Tag;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With hosts that are network namespaces; skipped where this user or this system cannot make them. */

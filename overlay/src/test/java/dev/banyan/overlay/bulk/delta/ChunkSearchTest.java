@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk.delta;
 
-import dev.banyan.tree.Cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.membership.core;
 
-import dev.banyan.tree.Cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.membership.core.ClusterPicture.Observation;
 import dev.banyan.overlay.membership.core.ClusterPicture.Standing;
+import dev.banyan.tree.Cases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release.core;
 
-import dev.banyan.tree.Cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.Cases;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
