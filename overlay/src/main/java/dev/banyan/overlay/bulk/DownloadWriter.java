@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.disk.PartialCopy;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -45,8 +46,8 @@ public final class DownloadWriter {
     private final ByteBufAllocator allocator;
     private final Listener listener;
     private final @Nullable MessageDigest content;
-    private final MessageDigest chunk = Digests.sha256();
-    private final MessageDigest all = Digests.sha256();
+    private final MessageDigest chunk = Sha256.create();
+    private final MessageDigest all = Sha256.create();
     private final ContentSink sink;
     /** Other threads read those of the chunks that the sink was told of. */
     private final byte[][] chunkDigests;
@@ -61,7 +62,7 @@ public final class DownloadWriter {
         this.file = file;
         this.allocator = allocator;
         this.listener = listener;
-        this.content = key().startsWith(Digests.KEY) ? Digests.sha256() : null;
+        this.content = key().startsWith(Digests.KEY) ? Sha256.create() : null;
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
         this.verified = file.verified(index -> chunkDigests[index]);

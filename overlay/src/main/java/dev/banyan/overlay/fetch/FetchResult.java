@@ -3,11 +3,11 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +78,7 @@ public final class FetchResult implements FetchedContent {
         this.wiring = wiring;
         this.name = name;
         this.bytes = bytes;
-        this.version = CacheKeys.hash(identity);
+        this.version = Sha256.hex(identity);
         this.hasValidator = !identity.startsWith(Digests.KEY);
         this.content = content;
         this.sharing = sharing;
@@ -101,7 +101,7 @@ public final class FetchResult implements FetchedContent {
         }
         if (content.bytes() == 0 && found.digest().isPresent()) {
             // No read would check it.
-            Digests.requireKey(found.digest().get(), Digests.sha256());
+            Digests.requireKey(found.digest().get(), Sha256.create());
         }
         FetchResult result = new FetchResult(
                 wiring,
@@ -240,7 +240,7 @@ public final class FetchResult implements FetchedContent {
         }
         if (wasIdentified) {
             content = now.content();
-            version = CacheKeys.hash(identityOf(now.content().representation()));
+            version = Sha256.hex(identityOf(now.content().representation()));
         }
         committed = true;
         return body;

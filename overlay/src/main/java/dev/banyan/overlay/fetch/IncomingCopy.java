@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.Retries;
@@ -84,7 +85,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     /** Chunk digests prove only that the copy equals the sender's, and a sender of an earlier release does not verify its cache. */
     private void requireDigest(VerifiedFile source) throws StoreException {
-        MessageDigest whole = Digests.sha256();
+        MessageDigest whole = Sha256.create();
         source.forEachChunk(whole::update);
         try {
             Digests.requireKey(key, whole);

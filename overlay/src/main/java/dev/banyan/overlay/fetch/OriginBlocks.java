@@ -1,6 +1,7 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.Representation;
@@ -23,7 +24,7 @@ final class OriginBlocks implements BlockSource {
     private static final int BLOCKS = 16_384;
 
     private final FetchResult result;
-    private final MessageDigest whole = Digests.sha256();
+    private final MessageDigest whole = Sha256.create();
     private volatile @Nullable InputStream body;
     private volatile boolean closed;
     /** The offset of the next byte of {@link #body}. */

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.hook;
 
-import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -331,7 +331,7 @@ public final class Hooks implements AutoCloseable {
 
     /** As {@code sha256sum} prints it. */
     private static String digest(Path file) throws IOException {
-        MessageDigest digest = Digests.sha256();
+        MessageDigest digest = Sha256.create();
         try (InputStream in = Files.newInputStream(file);
                 OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
             in.transferTo(out);

@@ -21,7 +21,7 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
         Collection<String> known = members.get();
         for (String name : namesAndLabels) {
             if (name.indexOf('=') < 0 && !known.contains(name)) {
-                throw new OverlayException("no member is called " + name + "; 'banyan members' lists the members");
+                throw new OverlayException("no member is named " + name + "; 'banyan members' lists the members");
             }
         }
         return labels.named(namesAndLabels);

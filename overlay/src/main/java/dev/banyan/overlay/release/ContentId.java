@@ -1,8 +1,8 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.HexFormat;
 final class ContentId {
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    private final MessageDigest digest = Digests.sha256();
+    private final MessageDigest digest = Sha256.create();
 
     /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the table */
     static String of(StoredVersion version, FileOpener opener) throws IOException {

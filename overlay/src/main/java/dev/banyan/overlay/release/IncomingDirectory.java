@@ -1,7 +1,6 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
@@ -10,6 +9,7 @@ import dev.banyan.overlay.bulk.disk.SparseFile;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.FileNotFoundException;
@@ -205,7 +205,7 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     private boolean isTableRight() throws IOException {
-        MessageDigest digest = Digests.sha256();
+        MessageDigest digest = Sha256.create();
         ByteBuf part = PooledByteBufAllocator.DEFAULT.heapBuffer(PART_BYTES, PART_BYTES);
         try {
             for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.release;
 
-import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class ManifestWriter {
 
     private final FileChannel file;
     private final ByteBuf buffer = Unpooled.buffer(FLUSH_BYTES * 2);
-    private final MessageDigest digest = Digests.sha256();
+    private final MessageDigest digest = Sha256.create();
     private String previous = "";
     private long count;
     private long bytes;

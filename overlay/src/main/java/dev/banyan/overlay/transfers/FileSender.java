@@ -89,7 +89,7 @@ public final class FileSender implements ReleaseSender {
     public Transfer send(Path file, SendOptions options) {
         Path name = file.toAbsolutePath().normalize().getFileName();
         if (name == null) {
-            throw new OverlayException("cannot send " + file + ": it has no name; give it one with --name");
+            throw new OverlayException("cannot send " + file + ": it has no name; specify one with --name");
         }
         return send(file, name.toString(), options);
     }
@@ -171,11 +171,11 @@ public final class FileSender implements ReleaseSender {
     }
 
     /**
-     * Sends a stream while it comes.
+     * Sends piped input while it arrives.
      *
      * @param system runs the stream
-     * @param begun told when its transfer has begun, on the thread of the stream
-     * @return completes when all of it has come
+     * @param begun called on the stream's thread when the transfer has started
+     * @return completes at the end of the input
      */
     public CompletionStage<Transfer> send(
             String fileName,
@@ -185,12 +185,12 @@ public final class FileSender implements ReleaseSender {
             Consumer<Transfer> begun) {
         requireMember(fileName);
         if (options.rehearsal()) {
-            throw new OverlayException("cannot rehearse to send a stream: nobody knows what it will be");
+            throw new OverlayException("a dry run is not possible with piped input; send a file instead");
         }
         try {
             TransferHeader.requireFileName(fileName);
         } catch (IllegalArgumentException e) {
-            throw new OverlayException("cannot send a stream: " + e.getMessage(), e);
+            throw new OverlayException("cannot send piped input: " + e.getMessage(), e);
         }
         RecipientSet recipients = recipients(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
@@ -288,13 +288,13 @@ public final class FileSender implements ReleaseSender {
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
         OutgoingTransfer transfer = send.transfer();
         traces.sends(transfer.header());
-        transfer.completion().whenComplete((result, failure) -> {
+        var unused = transfer.completion().whenComplete((result, failure) -> {
             if (failure != null) {
                 traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
             }
         });
-        // A group that has ended, or that dies with its node, says nothing.
-        CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
+        // A session that has ended, or whose node crashes, never runs the command.
+        var unusedEnd = CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
                 .thenRun(() -> {
                     if (!transfer.isDone()) {
                         send.abandon(wiring.factory());
@@ -305,7 +305,7 @@ public final class FileSender implements ReleaseSender {
         return transfer;
     }
 
-    /** All of a file that is small enough to go out with its announcement. */
+    /** The content of a file that is small enough to be part of its announcement. */
     private Optional<InlineContent> inline(SourceContent source) {
         long bytes = source.sizeBytes();
         if (bytes == 0 || bytes > wiring.group().host().settings().directory().inlineMax()) {
@@ -320,9 +320,9 @@ public final class FileSender implements ReleaseSender {
     }
 
     /**
-     * The members that are to get the file. A list that is used at every node may name this node too; it is left out.
+     * Resolves the recipients of a send. This node is omitted, so that the same list can be used on every node.
      *
-     * @throws OverlayException if nobody else is named, or more than go into an announcement
+     * @throws OverlayException if no other member is selected, or the names do not fit in an announcement
      */
     public RecipientSet recipients(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
@@ -332,14 +332,14 @@ public final class FileSender implements ReleaseSender {
                 .filter(receiver -> !receiver.equals(wiring.self().name()))
                 .toList();
         if (others.isEmpty() && options.receivers().stream().anyMatch(receiver -> receiver.indexOf('=') >= 0)) {
-            throw new OverlayException("cannot send " + fileName + ": no other member than "
-                    + wiring.self().name() + ", which sends it, "
+            throw new OverlayException("cannot send " + fileName + ": no member other than the source, "
+                    + wiring.self().name() + ", "
                     + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
                     + Recipients.describe(options.receivers()));
         }
         if (others.isEmpty()) {
             throw new OverlayException("cannot send " + fileName + " to "
-                    + wiring.self().name() + " alone: that is the node that sends it; name others");
+                    + wiring.self().name() + ": it is the source; select other members");
         }
         int bytes = others.stream()
                 .mapToInt(receiver -> receiver.getBytes(StandardCharsets.UTF_8).length)
@@ -347,8 +347,8 @@ public final class FileSender implements ReleaseSender {
         int most = wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
         if (bytes > most) {
             throw new OverlayException("cannot send " + fileName + " to " + others.size()
-                    + " members by name: the names have " + bytes + " bytes, and at most " + most
-                    + " go into an announcement; send it to all, or in several turns");
+                    + " members by name: their names have " + bytes + " bytes, and the limit is " + most
+                    + "; send it to all members, or in batches");
         }
         return new RecipientSet(others);
     }
@@ -359,7 +359,7 @@ public final class FileSender implements ReleaseSender {
                 : settings.stripesForSome(fileBytes, recipients.names().size());
     }
 
-    /** Whether this node has sent a file of that name before; remembers it, unless it only rehearses. */
+    /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */
     private boolean isSentAgain(String fileName, boolean rehearsal) {
         synchronized (sentNames) {
             if (rehearsal) {

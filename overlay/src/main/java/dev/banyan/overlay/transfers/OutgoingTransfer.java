@@ -22,12 +22,12 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** A file on its way, as its sender sees it. The group's loop brings the news; any thread may look. */
+/** The source's handle of a transfer. Updated on the group's event loop; any thread may read it. */
 public final class OutgoingTransfer implements Transfer {
     private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
 
     private final TransferHeader header;
-    /** How large the file is, or how much of a stream has come. */
+    /** The size of the file, or the length of piped input so far. */
     private final LongSupplier fileBytes;
 
     private final TransferWiring wiring;
@@ -38,7 +38,7 @@ public final class OutgoingTransfer implements Transfer {
     private volatile long bytesSent;
     private volatile @Nullable TransferOutcome latest;
     private volatile Optional<Rollback> rollback = Optional.empty();
-    /** In a rollback, how far this node itself is. */
+    /** This node's own state in a rollback. */
     private MemberState ownState = new MemberState.Receiving(0);
 
     private volatile List<String> notes = List.of();
@@ -49,7 +49,7 @@ public final class OutgoingTransfer implements Transfer {
         this(header, header::fileBytes, wiring);
     }
 
-    /** @param fileBytes how much of a stream has come; any thread */
+    /** @param fileBytes the length of piped input so far; any thread */
     public OutgoingTransfer(TransferHeader header, LongSupplier fileBytes, TransferWiring wiring) {
         this.header = header;
         this.fileBytes = fileBytes;
@@ -109,7 +109,7 @@ public final class OutgoingTransfer implements Transfer {
                 .takeWhile(p -> !p.done(), true);
     }
 
-    /** Lets through what differs from the one before. */
+    /** Drops consecutive duplicates. */
     private static final class Changes
             implements org.apache.pekko.japi.function.Function<TransferProgress, Iterable<TransferProgress>> {
         private static final long serialVersionUID = 1;
@@ -143,7 +143,7 @@ public final class OutgoingTransfer implements Transfer {
         wiring.enqueue((coordinator, now) -> coordinator.end(now, header.id(), reason));
     }
 
-    /** Why it is over; empty while it is not. */
+    /** Why the transfer ended; empty until then. */
     String endReason() {
         return endReason;
     }
@@ -193,7 +193,7 @@ public final class OutgoingTransfer implements Transfer {
         return rollback.map(what -> what.results(others, ownState)).orElse(others);
     }
 
-    /** More is known of the receivers; what comes after the result changes nothing here. */
+    /** Applies new results of the recipients, unless the transfer is done. */
     synchronized void update(TransferOutcome others) {
         if (result.isDone()) {
             return;

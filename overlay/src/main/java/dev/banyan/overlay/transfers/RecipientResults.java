@@ -47,7 +47,7 @@ final class RecipientResults {
                 new TransferProgress.Hooks(running, worked, hooks.size() - running - worked));
     }
 
-    static HookResult told(HookRun run) {
+    static HookResult hookResult(HookRun run) {
         HookResult.State state = run.worked()
                 ? HookResult.State.WORKED
                 : run.over() ? HookResult.State.FAILED : HookResult.State.RUNNING;
@@ -56,7 +56,7 @@ final class RecipientResults {
     }
 
     private static Optional<HookResult> hook(TransferOutcome outcome, NodeId member) {
-        return Optional.ofNullable(outcome.hooks().get(member.name())).map(RecipientResults::told);
+        return Optional.ofNullable(outcome.hooks().get(member.name())).map(RecipientResults::hookResult);
     }
 
     /**

@@ -52,20 +52,20 @@ public final class TransferActivity {
         } else if (verified(after) > verified(before)) {
             begun(id);
         }
-        TransferStats old = before.figures().map(TransferSnapshot::stats).orElse(NOTHING);
-        TransferStats now = after.figures().map(TransferSnapshot::stats).orElse(NOTHING);
-        receivedBytes += growth(old.receivedBytes(), now.receivedBytes());
-        duplicateBytes += growth(old.duplicateBytes(), now.duplicateBytes());
-        rejectedChunks += growth(old.rejectedChunks(), now.rejectedChunks());
+        TransferStats old = before.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
+        TransferStats now = after.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
+        receivedBytes += increase(old.receivedBytes(), now.receivedBytes());
+        duplicateBytes += increase(old.duplicateBytes(), now.duplicateBytes());
+        rejectedChunks += increase(old.rejectedChunks(), now.rejectedChunks());
     }
 
     /** A transfer that restarts after an internal error counts from 0 again. */
-    private static long growth(long before, long after) {
+    private static long increase(long before, long after) {
         return after >= before ? after - before : after;
     }
 
     private static long verified(TransferEntry entry) {
-        return entry.figures().map(TransferSnapshot::verifiedBytes).orElse(0L);
+        return entry.snapshot().map(TransferSnapshot::verifiedBytes).orElse(0L);
     }
 
     Metrics metrics() {

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * What the API shows of one transfer. Each change makes a new entry.
+ * The status of one transfer; immutable.
  *
- * @param directory where the file appears; empty at the source and at a node that only relays
- * @param ended how it ended at this node, where the results of the receivers do not tell
- * @param figures the latest; empty until there are some
- * @param results at the source: what is known of the receivers; empty until something is
- * @param hook what became of this node's own; empty if none runs for the file
+ * @param directory where the file is stored; empty on the source and on a node that only relays
+ * @param ended the outcome on this node, unless it follows from the recipients' results
+ * @param snapshot the runner's latest; empty before the first
+ * @param results the recipients' results, on the source; empty before the first
+ * @param hook the result of this node's hook; empty if none runs for the file
  */
 record TransferEntry(
         TransferHeader header,
@@ -29,7 +29,7 @@ record TransferEntry(
         State state,
         String detail,
         Optional<Outcome> ended,
-        Optional<TransferSnapshot> figures,
+        Optional<TransferSnapshot> snapshot,
         Optional<TransferOutcome> results,
         long limitBitsPerSecond,
         Optional<HookRun> hook) {
@@ -69,7 +69,7 @@ record TransferEntry(
                 state,
                 detail,
                 ended,
-                figures,
+                snapshot,
                 Optional.of(newest),
                 limitBitsPerSecond,
                 hook);
@@ -83,7 +83,7 @@ record TransferEntry(
                 state,
                 detail,
                 ended,
-                figures,
+                snapshot,
                 results,
                 limitBitsPerSecond,
                 Optional.of(newest));
@@ -91,10 +91,10 @@ record TransferEntry(
 
     TransferEntry withLimit(long bitsPerSecond) {
         return new TransferEntry(
-                header, source, directory, state, detail, ended, figures, results, bitsPerSecond, hook);
+                header, source, directory, state, detail, ended, snapshot, results, bitsPerSecond, hook);
     }
 
-    /** This node has the whole file; at the source: what became of all receivers is known. */
+    /** This node has the whole file or, as the source, the results of all recipients. */
     TransferEntry completed() {
         Optional<Outcome> here = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
         return in(State.COMPLETE, "", here);
@@ -105,7 +105,7 @@ record TransferEntry(
         return in(State.FAILED, reason, Optional.of(Outcome.FAILED));
     }
 
-    /** Nobody gets the file from this transfer any more. */
+    /** The transfer is no longer on offer. */
     TransferEntry over(String reason) {
         return switch (state) {
             case SENDING, RECEIVING -> in(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
@@ -115,20 +115,20 @@ record TransferEntry(
 
     private TransferEntry in(State newState, String newDetail, Optional<Outcome> newEnd) {
         return new TransferEntry(
-                header, source, directory, newState, newDetail, newEnd, figures, results, limitBitsPerSecond, hook);
+                header, source, directory, newState, newDetail, newEnd, snapshot, results, limitBitsPerSecond, hook);
     }
 
     boolean isOver() {
         return state == State.ENDED;
     }
 
-    /** How it ended, as far as that is known. */
+    /** The outcome, once it is known. */
     Optional<Outcome> outcome() {
         boolean counted = ended.isEmpty() && (state == State.COMPLETE || isOver());
         return counted ? results.map(this::counted) : ended;
     }
 
-    /** Who came late and is still at it has not failed yet. */
+    /** A member that joined late and is still receiving has not failed. */
     private Outcome counted(TransferOutcome known) {
         boolean missing = !known.absent().isEmpty()
                 || known.unverified().stream()
@@ -139,7 +139,7 @@ record TransferEntry(
         return known.verifiedCount() == 0 ? Outcome.NOBODY : Outcome.COMPLETE;
     }
 
-    /** How far each receiver is; none at other nodes than the source. */
+    /** The status of each recipient; empty unless this node is the source. */
     List<RecipientStatus> recipients() {
         return results.map(known ->
                         RecipientResults.stands(fileBytes(), known, isOver(), detail.isEmpty() ? "finished" : detail))
@@ -148,38 +148,38 @@ record TransferEntry(
 
     TransferStatus status() {
         boolean whole = source || ended.equals(Optional.of(Outcome.COMPLETE));
-        long sent = figure(TransferSnapshot::sentBytes);
+        long sent = counter(TransferSnapshot::sentBytes);
         return new TransferStatus(
                 header.id().toString(),
                 header.id().source(),
                 header.fileName(),
                 fileBytes(),
-                whole ? fileBytes() : figure(TransferSnapshot::verifiedBytes),
-                figure(TransferSnapshot::resumedBytes),
+                whole ? fileBytes() : counter(TransferSnapshot::verifiedBytes),
+                counter(TransferSnapshot::resumedBytes),
                 state,
-                figure(s -> s.stats().receivedBytes()),
-                figure(s -> s.stats().duplicateBytes()),
-                figure(s -> s.stats().rejectedChunks()),
+                counter(s -> s.stats().receivedBytes()),
+                counter(s -> s.stats().duplicateBytes()),
+                counter(s -> s.stats().rejectedChunks()),
                 sent,
                 limitBitsPerSecond,
-                (int) figure(TransferSnapshot::links),
-                figures.map(TransferSnapshot::longestGap).orElse(Duration.ZERO),
+                (int) counter(TransferSnapshot::links),
+                snapshot.map(TransferSnapshot::longestGap).orElse(Duration.ZERO),
                 detail,
                 outcome(),
                 results.map(known -> RecipientResults.progress(fileBytes(), known, sent)),
                 header.kind().isDirectory(),
                 !isOver()
                         && !header.kind().announcesLength()
-                        && figures.map(TransferSnapshot::growing).orElse(true),
-                hook.map(RecipientResults::told));
+                        && snapshot.map(TransferSnapshot::growing).orElse(true),
+                hook.map(RecipientResults::hookResult));
     }
 
-    /** Size of the file; of a stream that has not ended, what this node knows of it. */
+    /** The size of the file or, for piped input, its known length so far. */
     long fileBytes() {
-        return header.kind().announcesLength() ? header.fileBytes() : figure(TransferSnapshot::fileBytes);
+        return header.kind().announcesLength() ? header.fileBytes() : counter(TransferSnapshot::fileBytes);
     }
 
-    private long figure(ToLongFunction<TransferSnapshot> figure) {
-        return figures.map(figure::applyAsLong).orElse(0L);
+    private long counter(ToLongFunction<TransferSnapshot> counter) {
+        return snapshot.map(counter::applyAsLong).orElse(0L);
     }
 }

@@ -89,29 +89,29 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id)).map(TransferEntry::status);
     }
 
-    /** How far each receiver is, as the source knows; none at other nodes. */
+    /** The status of each recipient; empty unless this node is the source. */
     public synchronized List<RecipientStatus> recipients(TransferId id) {
         return Optional.ofNullable(entries.get(id))
                 .map(TransferEntry::recipients)
                 .orElse(List.of());
     }
 
-    /** How the transfers ended whose end is known, since this node joined the group. */
+    /** The outcomes of transfers since this node joined the group. */
     public synchronized OutcomeCounter.Counts outcomeCounts() {
         return outcomes.counts();
     }
 
-    /** Whether the transfers advance. */
+    /** The progress of the running transfers, and the counters of all. */
     public synchronized TransferActivity.Metrics activity() {
         return activity.metrics();
     }
 
-    /** This node takes part in a transfer, perhaps again. */
+    /** A transfer has started or restarted on this node. */
     synchronized void started(TransferHeader header, boolean source, Optional<Path> directory) {
         interrupted.remove(header.id());
         TransferEntry known = entries.get(header.id());
         if (known != null && known.source() && !source) {
-            // This node sent it before a fault, and passes on what others still have of it.
+            // This node was its source before an internal error, and now only relays it.
             return;
         }
         entries.put(header.id(), TransferEntry.begun(header, source, directory));
@@ -159,12 +159,12 @@ public final class TransferHistory {
         }
     }
 
-    /** The file was received earlier and is no longer as it came, so the application is not told of it again. */
+    /** The file was received earlier and has been modified since, so the application is not notified again. */
     synchronized void receivedEarlier(TransferId id) {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
-    /** More is known of the receivers of a transfer of this node. */
+    /** Records new results of the recipients of a transfer of this node. */
     synchronized void results(TransferId id, TransferOutcome known) {
         activity.heard(id);
         change(id, entry -> {
@@ -178,10 +178,10 @@ public final class TransferHistory {
     }
 
     /**
-     * A fault has ended the group at this node. What the node sends ends with that; files of others may begin again when it is back. Those
-     * that an earlier fault interrupted and that have not are over, so that they do not gather here.
+     * An internal error has ended the session, and with it this node's outgoing transfers. Incoming ones may resume in the next session.
+     * Those that an earlier error interrupted and that have not resumed end now, so that they do not accumulate.
      *
-     * @param reason why what the node sends ends
+     * @param reason why the outgoing transfers end
      */
     public synchronized void interrupted(String reason) {
         interruptionOver();
@@ -194,7 +194,7 @@ public final class TransferHistory {
         }
     }
 
-    /** Whatever was interrupted and has not begun again is over. */
+    /** Ends the interrupted transfers that have not resumed. */
     public synchronized void interruptionOver() {
         List.copyOf(interrupted).forEach(id -> ended(id, NOT_RESUMED));
         interrupted.clear();

@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's parts in the traces of one group's transfers. A transfer is traced if its source traces it; a member that does not passes on
- * what it was told. Any thread.
+ * This node's spans in the traces of a group's transfers. A transfer is traced if its source traces it; a member without a tracer
+ * forwards the context that it received. Any thread.
  */
 final class TransferTraces {
-    /** A part, which members that come late hear of after its end too. */
+    /** A span. It is retained after its end, for members that join late. */
     private static final class Own {
         final TransferTracer.Part part;
         final Optional<String> context;
@@ -35,7 +35,7 @@ final class TransferTraces {
     private final String node;
     private final String group;
     private final Map<TransferId, Own> parts = new HashMap<>();
-    /** Null while nobody traces here. */
+    /** Null while tracing is off. */
     private volatile @Nullable TransferTracer tracer;
 
     TransferTraces(String node, String group) {
@@ -43,30 +43,30 @@ final class TransferTraces {
         this.group = group;
     }
 
-    /** What begins from now on is traced so. */
-    public void use(TransferTracer how) {
+    /** Traces the transfers that start from now on. */
+    void use(TransferTracer how) {
         tracer = how;
     }
 
-    /** The application that calls now. */
+    /** The trace context of the calling thread. */
     TransferTracer.Caller caller() {
         TransferTracer present = tracer;
         return present == null ? TransferTracer.Caller.NOBODY : present.caller();
     }
 
-    /** This node sends something. The second call for a transfer does nothing. */
+    /** Starts the span of an outgoing transfer, unless it has one. */
     void sends(TransferHeader header) {
         begin(header, Optional.empty());
     }
 
-    /** This node takes part in a transfer of which a neighbour has told it, and of its own part if it has one; perhaps again. */
-    public void receives(TransferHeader header, Optional<String> toldBy) {
-        if (toldBy.isPresent()) {
-            begin(header, toldBy);
+    /** Starts the span of an incoming transfer, if its announcement carried a trace context and it has none yet. */
+    void receives(TransferHeader header, Optional<String> parentContext) {
+        if (parentContext.isPresent()) {
+            begin(header, parentContext);
         }
     }
 
-    private void begin(TransferHeader header, Optional<String> toldBy) {
+    private void begin(TransferHeader header, Optional<String> parentContext) {
         TransferTracer present = tracer;
         if (present == null || !header.kind().sendsChunks()) {
             return;
@@ -74,11 +74,11 @@ final class TransferTraces {
         TransferTracer.Beginning beginning = new TransferTracer.Beginning(
                 node, group, header.id().toString(), header.source().name(), header.fileName(), header.bytesMin());
         synchronized (this) {
-            parts.computeIfAbsent(header.id(), id -> new Own(present.begin(beginning, toldBy)));
+            parts.computeIfAbsent(header.id(), id -> new Own(present.begin(beginning, parentContext)));
         }
     }
 
-    /** The message, which names this node's part if it announces a transfer in which it has one. */
+    /** Adds this node's trace context to an announcement of a traced transfer. */
     TransferMessage traced(TransferMessage message) {
         if (tracer == null || !(message instanceof TransferMessage.Announce announce)) {
             return message;
@@ -90,7 +90,7 @@ final class TransferTraces {
         return own == null ? message : announce.tracedAs(own.context);
     }
 
-    /** There are new figures. */
+    /** Records the first received byte and repairs. */
     synchronized void advanced(TransferId id, TransferSnapshot now) {
         Own own = parts.get(id);
         if (own == null || own.ended) {
@@ -105,14 +105,14 @@ final class TransferTraces {
                 now.stats().requestedChunks(),
                 now.stats().expiredRequests(),
                 now.stats().upstreamChanges());
-        // The first upstreams are no repair.
+        // The first choice of upstreams is not a repair.
         boolean movedOn = before.upstreamChanges() > 0 && own.repairs.upstreamChanges() > before.upstreamChanges();
         if (movedOn || own.repairs.lateChunks() > before.lateChunks()) {
             own.part.repairs(own.repairs);
         }
     }
 
-    /** It is known how the transfer ended here, or will never be. */
+    /** Ends the span. */
     synchronized void ended(TransferId id, TransferStatus status) {
         Own own = parts.get(id);
         if (own != null && !own.ended) {
@@ -121,7 +121,7 @@ final class TransferTraces {
         }
     }
 
-    /** What this node would send never began. Nothing if it did, and its end is known. */
+    /** Ends the span of a send that never started; does nothing if the span has ended. */
     synchronized void refused(TransferHeader header, String reason) {
         Own own = parts.get(header.id());
         if (own != null && !own.ended) {
@@ -154,7 +154,7 @@ final class TransferTraces {
                 Optional.empty());
     }
 
-    /** Nobody hears of the transfer from this node any more. */
+    /** The transfer is no longer announced by this node. */
     synchronized void forget(TransferId id) {
         parts.remove(id);
     }

@@ -8,7 +8,6 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
@@ -18,6 +17,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.transfers.FakeGroup;
@@ -92,7 +92,7 @@ class FetchesTest {
                         closedFile,
                         CONTENT.length,
                         HEADER.chunkBytes(),
-                        index -> Digests.sha256().digest(CONTENT)),
+                        index -> Sha256.create().digest(CONTENT)),
                 true);
     }
 

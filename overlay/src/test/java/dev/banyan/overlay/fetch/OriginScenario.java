@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Sha256;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -319,7 +320,7 @@ public final class OriginScenario {
         FetchOptions options = FetchOptions.defaults().withHeaders(Map.of("Authorization", "Bearer " + client));
         if (usesDigest) {
             options = options.withDigest(
-                    Digests.KEY + HexFormat.of().formatHex(Digests.sha256().digest(body(first, client))));
+                    Digests.KEY + HexFormat.of().formatHex(Sha256.create().digest(body(first, client))));
         }
         byte[] result;
         try {

@@ -13,6 +13,7 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import java.io.IOException;
@@ -155,7 +156,7 @@ class FetchOnNodesTest {
         byte[] content = content(10_000);
         FetchOptions options = FetchOptions.defaults()
                 .withDigest(
-                        Digests.KEY + HexFormat.of().formatHex(Digests.sha256().digest(content)));
+                        Digests.KEY + HexFormat.of().formatHex(Sha256.create().digest(content)));
         CountDownLatch bothWait = new CountDownLatch(1);
         try (WebServer server = new WebServer()
                         .file("/right", content, "\"1\"")

@@ -110,6 +110,6 @@ class RehearsalNodesTest {
         Nodes.Party party = nodes.party("stream", "a");
         assertThatThrownBy(() -> party.at("a").send("stream", Source.empty(), REHEARSAL))
                 .isInstanceOf(OverlayException.class)
-                .hasMessageContaining("nobody knows what it will be");
+                .hasMessageContaining("a dry run is not possible with piped input");
     }
 }

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PackageDirectionTest {
     private static final JavaClasses PRODUCT = Product.classes();
 
+    /** Every package may use it. */
+    private static final String DIGEST = "overlay.digest";
+
     private static final List<String> FEATURES = List.of(
             "overlay.transfers..", "overlay.fetch..", "overlay.release..", "overlay.topic..", "overlay.state..");
 
@@ -73,6 +76,7 @@ class PackageDirectionTest {
                         "tree.latency",
                         "tree.config"),
                 Part.of("overlay.security", "tree.config"),
+                Part.of(DIGEST),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of(
                         "overlay.link..",
@@ -368,7 +372,10 @@ class PackageDirectionTest {
                 .that()
                 .resideInAPackage(Product.PACKAGE + "." + part.name())
                 .should()
-                .onlyDependOnClassesThat(foreign().or(residesIn(part.name())).or(residesInAny(part.knows())))
+                .onlyDependOnClassesThat(foreign()
+                        .or(residesIn(DIGEST))
+                        .or(residesIn(part.name()))
+                        .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)
                 .check(PRODUCT);
     }

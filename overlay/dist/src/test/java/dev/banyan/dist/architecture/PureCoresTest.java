@@ -70,6 +70,7 @@ class PureCoresTest {
         "dev.banyan.tree.member",
         "dev.banyan.tree.sim",
         "dev.banyan.overlay..core..",
+        "dev.banyan.overlay.digest",
         "dev.banyan.overlay.bulk.transfer",
         "dev.banyan.overlay.bulk.plan",
         "dev.banyan.overlay.bulk.coordinator",

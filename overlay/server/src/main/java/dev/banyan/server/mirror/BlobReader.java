@@ -2,6 +2,7 @@ package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import java.io.Closeable;

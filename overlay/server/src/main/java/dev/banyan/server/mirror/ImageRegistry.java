@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginException;

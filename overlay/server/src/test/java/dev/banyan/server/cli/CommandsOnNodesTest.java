@@ -280,7 +280,7 @@ class CommandsOnNodesTest {
         TestConsole writer = new TestConsole();
         assertThat(publish(writer, "lost\n", "zones", "--to", "zone=east")).isEqualTo(ExitCode.FAILED);
         assertThat(publish(writer, "lost\n", "zones", "--to", "b,bb")).isEqualTo(ExitCode.FAILED);
-        assertThat(writer.err()).contains("no member has the label zone=east", "no member is called bb");
+        assertThat(writer.err()).contains("no member has the label zone=east", "no member is named bb");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.server.http.HttpExchange;

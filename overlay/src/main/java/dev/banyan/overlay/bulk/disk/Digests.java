@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk.disk;
 
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -16,14 +16,14 @@ import java.util.List;
  */
 public final class Digests {
     /** How the key of some content begins if it is the SHA-256 of the content, in hexadecimal digits. */
-    public static final String KEY = "sha256:";
+    public static final String KEY = Sha256.PREFIX;
 
     /** Length of one digest. */
     public static final int DIGEST_BYTES = 32;
 
     private static final int TOKEN_BYTES = 8;
 
-    private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Digests::create);
+    private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
     private Digests() {}
 
@@ -62,24 +62,11 @@ public final class Digests {
      * @throws StoreException if they differ
      */
     public static void requireKey(String key, MessageDigest content) throws StoreException {
-        String found = KEY + HexFormat.of().formatHex(content.digest());
+        String found = Sha256.text(content.digest());
         if (!found.equalsIgnoreCase(key)) {
             // Nodes of earlier releases recognize wrong content by the first five words.
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "what came has the digest " + found + ", not " + key);
-        }
-    }
-
-    /** A digest that is updated as bytes come. */
-    public static MessageDigest sha256() {
-        return create();
-    }
-
-    private static MessageDigest create() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
         }
     }
 }

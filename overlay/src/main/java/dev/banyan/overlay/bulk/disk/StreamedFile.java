@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,8 +36,8 @@ public final class StreamedFile implements ChunkFile {
     private final Path formerPath;
     private final FileChannel channel;
     private final int chunkBytes;
-    private final MessageDigest chunk = Digests.sha256();
-    private final MessageDigest all = Digests.sha256();
+    private final MessageDigest chunk = Sha256.create();
+    private final MessageDigest all = Sha256.create();
     private volatile long sizeBytes;
     private int chunkCount;
 

@@ -2,6 +2,7 @@ package dev.banyan.overlay.fetch.cache;
 
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class CacheMigration {
      */
     static void addDigests(Path content, String key) throws IOException {
         List<byte[]> chunks = new ArrayList<>();
-        MessageDigest whole = Digests.sha256();
+        MessageDigest whole = Sha256.create();
         long bytes = 0;
         try (InputStream in = Files.newInputStream(content)) {
             byte[] chunk = new byte[CHUNK_BYTES];
@@ -91,7 +92,7 @@ public final class CacheMigration {
      * @throws StoreException if it has another one
      */
     static void requireDigest(Path content, String key) throws IOException {
-        MessageDigest whole = Digests.sha256();
+        MessageDigest whole = Sha256.create();
         try (InputStream in = new DigestInputStream(Files.newInputStream(content), whole)) {
             in.transferTo(OutputStream.nullOutputStream());
         }

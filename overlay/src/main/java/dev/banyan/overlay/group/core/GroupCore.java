@@ -450,8 +450,7 @@ public final class GroupCore {
 
     private void begin(long now) {
         if (handling) {
-            throw new IllegalStateException(
-                    "the host of " + self + " tells its group something in the middle of a call");
+            throw new IllegalStateException("the host of " + self + " called the group's core during another call");
         }
         handling = true;
         nowNanos = now;
@@ -511,7 +510,7 @@ public final class GroupCore {
         carryOut(directory.leave(nowNanos));
     }
 
-    /** Its transfers are at their end. @param unanswered those whose sources may not know how they ended here */
+    /** The transfers are ready for leaving. The sources of those in {@code unanswered} have not acknowledged this node's results. */
     void transfersLeft(List<TransferId> unanswered) {
         later.add(() -> departure.transfersLeft(unanswered));
     }

@@ -1,8 +1,6 @@
 package dev.banyan.server.admin.console;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.banyan.overlay.digest.Sha256;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -121,11 +119,6 @@ public final class ConsoleSessions {
 
     /** Looked up instead of the secret, so that the time of a look-up tells nothing of it. */
     private static String digest(String secret) {
-        try {
-            byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.hex(secret);
     }
 }

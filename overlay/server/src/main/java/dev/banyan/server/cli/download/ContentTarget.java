@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,11 +32,7 @@ final class ContentTarget implements AutoCloseable {
         this.part = part;
         this.out = out;
         this.digest = digest;
-        try {
-            this.found = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
-        }
+        this.found = Sha256.create();
     }
 
     /** @param digest the expected digest, as {@code sha256:HEX} */

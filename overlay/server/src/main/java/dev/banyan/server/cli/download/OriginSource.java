@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class OriginSource implements ContentSource {
     }
 
     private static Opened opened(OriginContent content, InputStream body) {
-        String version = content.representation().version().map(CacheKeys::hash).orElse("");
+        String version = content.representation().version().map(Sha256::hex).orElse("");
         return new Opened(body, content.bytes(), "ORIGIN", version);
     }
 }

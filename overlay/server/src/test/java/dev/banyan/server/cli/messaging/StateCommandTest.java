@@ -199,7 +199,7 @@ class StateCommandTest {
     void anUnknownMemberOrProgramFailsImmediately() {
         assertThat(command(ExitCode.FAILED, "a", Stream.of("ask", "any", "--to", "c"))
                         .err())
-                .contains("no member is called c");
+                .contains("no member is named c");
         assertThat(command(ExitCode.FAILED, "a", Stream.of("answer", "any", "--", "/no/such/program"))
                         .err())
                 .contains("cannot run /no/such/program: not found");

@@ -1,9 +1,6 @@
 package dev.banyan.overlay.fetch.origin.core;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import dev.banyan.overlay.digest.Sha256;
 
 /**
  * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so queries and
@@ -23,21 +20,13 @@ public final class CacheKeys {
     }
 
     static String bounded(String key) {
-        return key.length() <= CHARS_MAX ? key : key.substring(0, CHARS_MAX) + " " + hash(key.substring(CHARS_MAX));
+        return key.length() <= CHARS_MAX
+                ? key
+                : key.substring(0, CHARS_MAX) + " " + Sha256.hex(key.substring(CHARS_MAX));
     }
 
     /** Whether {@link #bounded} may have shortened the key. */
     static boolean isShortened(String key) {
         return key.length() > CHARS_MAX;
-    }
-
-    /** The SHA-256 of a text, in hexadecimal. */
-    public static String hash(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin.core;
 
+import dev.banyan.overlay.digest.Sha256;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +70,7 @@ public record SharingRules(SignatureParameters signatures) {
     private static String hash(OriginRequest request, TreeMap<String, String> selectors) {
         StringJoiner lines = new StringJoiner("\n").add(request.url().toString());
         selectors.forEach((name, value) -> lines.add(name + ": " + value));
-        return selectors.isEmpty() ? "" : CacheKeys.hash(lines.toString());
+        return selectors.isEmpty() ? "" : Sha256.hex(lines.toString());
     }
 
     private static Representation unidentified(OptionalLong length, String reason) {
@@ -127,7 +128,7 @@ public record SharingRules(SignatureParameters signatures) {
         return url
                 + (query.isEmpty()
                         ? ""
-                        : QUERY_HASH + CacheKeys.hash(url + "?" + query).substring(0, QUERY_HASH_CHARS));
+                        : QUERY_HASH + Sha256.hex(url + "?" + query).substring(0, QUERY_HASH_CHARS));
     }
 
     /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */
@@ -155,7 +156,7 @@ public record SharingRules(SignatureParameters signatures) {
     /** For a key that cannot be translated: no request will match the result, but it shows no query. */
     private static String obscured(String key) {
         int query = key.indexOf('?');
-        return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + CacheKeys.hash(key);
+        return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + Sha256.hex(key);
     }
 
     /**

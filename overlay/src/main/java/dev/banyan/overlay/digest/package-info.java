@@ -1,0 +1,5 @@
+/** SHA-256 for all layers, including the pure cores. Depends only on the JDK. */
+@NullMarked
+package dev.banyan.overlay.digest;
+
+import org.jspecify.annotations.NullMarked;
