@@ -33,9 +33,9 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <netty.version>4.2.18.Final</netty.version>
-    <!-- Applications bring it, as with Spring Boot 3.5: links are tested on it too. -->
+    <!-- The version that applications may supply, as Spring Boot 3.5 does. Links are tested with it too. -->
     <older-netty.version>4.1.135.Final</older-netty.version>
-    <!-- As pekko-serialization-jackson has it. -->
+    <!-- The version that pekko-serialization-jackson uses. -->
     <jackson.version>2.21.6</jackson.version>
     <micrometer.version>1.18.0</micrometer.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -384,7 +384,7 @@
         <configuration>
           <parameters>true</parameters>
           <compilerArgs>
-            <!-- What concatenates strings at run time is made when it is first used, which short commands and starts pay for. -->
+            <!-- String concatenation by invokedynamic is linked at first use, which slows short commands and start-up. -->
             <arg>${banyan.javac.concat}</arg>
           </compilerArgs>
         </configuration>
@@ -452,7 +452,7 @@
       </properties>
     </profile>
 
-    <!-- Everything that judges the code, and its documentation; part of every build but quick ones. -->
+    <!-- Static checks and Javadoc; active in every build except quick ones. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -552,7 +552,7 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <!-- Tests hand in null on purpose and set fields up late: Error Prone judges them, NullAway does not. -->
+                  <!-- Tests pass null on purpose and initialize fields late, so NullAway is off for them. -->
                   <compilerArgs combine.self="override">
                     <arg>${banyan.javac.concat}</arg>
                     <arg>-XDcompilePolicy=simple</arg>

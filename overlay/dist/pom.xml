@@ -12,7 +12,7 @@
   <description>The archives and the Debian package, and the tests of the assembled product</description>
 
   <properties>
-    <!-- A program, not a library. -->
+    <!-- The module has no artifact of its own. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -23,7 +23,7 @@
     <fileSet>
       <directory>${banyan.root}/conf</directory>
       <outputDirectory>conf</outputDirectory>
-      <!-- What somebody has made of the template here. -->
+      <!-- A local configuration derived from the template. -->
       <excludes>
         <exclude>node.conf</exclude>
       </excludes>
