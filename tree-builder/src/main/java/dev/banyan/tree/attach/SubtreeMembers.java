@@ -1,6 +1,5 @@
 package dev.banyan.tree.attach;
 
-import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -92,7 +91,9 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         };
         String reason = switch (loss) {
             case GONE -> last.left() ? "left the group" : "process exited";
-            case STRUCK -> "disconnected from the root for " + Durations.text(context.settings.orphanGrace());
+            case STRUCK ->
+                "disconnected from the root for "
+                        + context.settings.orphanGrace().toMillis() + " ms";
             case DETACHED -> "detached";
         };
         context.tell(new TreeEvent.MemberDetached(last.node(), departure, reason));

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.membership.core;
 
-import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -150,8 +149,8 @@ public final class MembershipCore {
             }
             if (verdict.downSelf()) {
                 search.cutOff();
-                movesBecause =
-                        "it could not reach the majority of its cluster for " + Durations.text(settings.downAfter());
+                movesBecause = "it could not reach the majority of its cluster for "
+                        + settings.downAfter().toSeconds() + " s";
                 movesNanos = nowNanos;
             }
         }

@@ -49,7 +49,7 @@ class AdminStateTest {
         assertThat(longer.statusCode()).isEqualTo(409);
         assertThat(longer.body()).contains("101 bytes", "banyan.state.value-limit");
         assertThat(node.post("/v1/state/load", "{\"vale\": \"1\"}").body()).contains("unknown field", "vale");
-        assertThat(node.get("/v1/state/banyan.labels").body()).contains("begins with banyan.");
+        assertThat(node.get("/v1/state/banyan.labels").body()).contains("starts with the reserved prefix banyan.");
     }
 
     @Test
