@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the chunks of a file looked for in the version of it that is there, wherever they are in that. For that all pages of digests must come first, which
- * take little beside the chunks. Of a large file the first chunks are looked for before: where none of them is found, the member does not wait until
- * the source has read all of it. The core keeps neighbours from sending chunks meanwhile, within its patience.
+ * Searches the previous version of a file for chunks of the new one, at any offset. This needs all digest pages first, which are small
+ * compared with the chunks. For a large file, a sample of the first chunks is searched beforehand: if none is found, the member does not
+ * wait for the source to read the whole file. Meanwhile the core keeps neighbours from sending chunks, up to a timeout.
  *
- * <p>Used on the transfer's event loop only.
+ * <p>Used only on the transfer's event loop.
  */
 final class DeltaTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(DeltaTransfer.class);
@@ -142,25 +142,25 @@ final class DeltaTransfer {
         Pages held = pages.snapshot();
         disk.run(
                 () -> PreviousVersion.of(header, file, held, lacking),
-                former -> former.ifPresentOrElse(this::goOn, this::end),
+                previous -> previous.ifPresentOrElse(this::goOn, this::end),
                 this::failed);
     }
 
-    private void goOn(PreviousVersion former) {
-        boolean isAlike = stage == Stage.SAMPLE && former.isAlike();
-        if (stopped || former.isOver() || isAlike) {
-            disk.run(former::close, closed -> searched(isAlike), this::failed);
+    private void goOn(PreviousVersion previous) {
+        boolean isAlike = stage == Stage.SAMPLE && previous.isAlike();
+        if (stopped || previous.isOver() || isAlike) {
+            disk.run(previous::close, closed -> searched(isAlike), this::failed);
             return;
         }
         disk.run(
-                former::next,
+                previous::next,
                 chunks -> {
                     took(chunks);
-                    goOn(former);
+                    goOn(previous);
                 },
                 failure -> {
                     LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
-                    disk.run(former::close, closed -> end(), this::failed);
+                    disk.run(previous::close, closed -> end(), this::failed);
                 });
     }
 

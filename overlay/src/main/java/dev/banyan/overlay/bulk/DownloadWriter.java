@@ -16,11 +16,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Content that this node fetches from outside the group, while others take it already. It is written from its begin to its end; what an
- * earlier fetch or transfer has left of it need not come again.
+ * Writes content that this node downloads from an origin, while other members already receive it. It writes sequentially, and resumes
+ * after the verified prefix of a partial copy.
  *
- * <p>Where the key of the content is its SHA-256 ({@value Digests#KEY} and 64 hexadecimal digits), the last chunk goes out only if that is
- * right.
+ * <p>If the cache key is a SHA-256 ({@value Digests#KEY} and 64 hexadecimal digits), the last chunk is released only if the content matches.
  *
  * <p>Blocking; one thread at a time.
  */

@@ -22,17 +22,17 @@ final class DryRunComparison {
     private final TransferHeader header;
     private final Destination destination;
     private final Pages pages;
-    private final @Nullable SourceContent former;
+    private final @Nullable SourceContent previous;
     private final BitSet lacking = new BitSet();
     private int next;
     private @Nullable ChunkSearch search;
 
     private DryRunComparison(
-            TransferHeader header, Destination destination, Pages pages, @Nullable SourceContent former) {
+            TransferHeader header, Destination destination, Pages pages, @Nullable SourceContent previous) {
         this.header = header;
         this.destination = destination;
         this.pages = pages;
-        this.former = former;
+        this.previous = previous;
         lacking.set(0, header.chunkCount());
     }
 
@@ -45,8 +45,8 @@ final class DryRunComparison {
     static DryRunComparison of(TransferHeader header, Destination destination, Pages pages) throws StoreException {
         Path target = destination.requireTarget();
         try {
-            SourceContent former = destination.previousVersion(target).orElse(null);
-            return new DryRunComparison(header, destination, pages, former);
+            SourceContent previous = destination.previousVersion(target).orElse(null);
+            return new DryRunComparison(header, destination, pages, previous);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
@@ -54,7 +54,7 @@ final class DryRunComparison {
 
     /** Compares the next piece, and returns whether more remain. */
     boolean compareNext() throws StoreException {
-        SourceContent content = former;
+        SourceContent content = previous;
         if (content == null || lacking.isEmpty()) {
             return false;
         }
@@ -125,8 +125,8 @@ final class DryRunComparison {
      * @throws StoreException if there is no room for the file
      */
     long close() throws StoreException {
-        if (former != null) {
-            former.close();
+        if (previous != null) {
+            previous.close();
         }
         if (!lacking.isEmpty()) {
             destination.requireSpace();

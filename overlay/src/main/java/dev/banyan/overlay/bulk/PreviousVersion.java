@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that has the name of the one that comes, while chunks of the new one are looked for in it. What is found is written to the new one.
- * Blocking; one thread of the disk pool at a time.
+ * The previous version of a file during a delta transfer. Chunks that are found in it are written to the new copy. Blocking; one thread of
+ * the disk pool at a time.
  */
 final class PreviousVersion {
     private static final Logger LOG = LoggerFactory.getLogger(PreviousVersion.class);
@@ -84,7 +84,7 @@ final class PreviousVersion {
     static Optional<PreviousVersion> of(TransferHeader header, TransferFile file, Pages pages, BitSet lacking)
             throws StoreException {
         IncomingFile copy = file.open();
-        return file.former().map(former -> new PreviousVersion(header, former, copy, pages, lacking));
+        return file.previous().map(previous -> new PreviousVersion(header, previous, copy, pages, lacking));
     }
 
     /** Whether all was gone through that may hold anything. */
@@ -162,7 +162,7 @@ final class PreviousVersion {
         return true;
     }
 
-    /** The last chunk, which is shorter than the window of the search, is mostly the end of the former version. */
+    /** The last chunk, which is shorter than the window of the search, usually matches the end of the previous version. */
     private void lookAtTheEnd(BitSet found) throws StoreException {
         int length = header.chunkLength(shorter);
         if (length <= file.sizeBytes()) {

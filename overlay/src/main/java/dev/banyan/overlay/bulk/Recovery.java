@@ -61,7 +61,7 @@ final class Recovery {
     /** What is checked is the file that has the name already, and nothing of it has been wrong yet. */
     private boolean comparing;
     /** That file, of which some may have to be copied; null if there was none. */
-    private @Nullable ExistingFile standing;
+    private @Nullable ExistingFile existing;
     /** The file is a stream, and its end is known. */
     private boolean streamEnded;
 
@@ -124,8 +124,8 @@ final class Recovery {
 
     /** A file that has the name already may be longer or shorter than the stream, and its begin right all the same. */
     private void compareLength() {
-        if (streamEnded && standing != null) {
-            standing.endsAt(header.fileBytes());
+        if (streamEnded && existing != null) {
+            existing.endsAt(header.fileBytes());
         }
     }
 
@@ -158,7 +158,7 @@ final class Recovery {
     }
 
     private void whenCopied(Runnable action) {
-        if (standing == null) {
+        if (existing == null) {
             action.run();
         } else if (copying) {
             afterCopy = () -> whenCopied(action);
@@ -171,17 +171,17 @@ final class Recovery {
     private void opened(IncomingFile receiving) {
         replaces = receiving.replaces();
         receiving.earlier().ifPresent(this::takeUp);
-        receiving.standing().ifPresent(this::compare);
+        receiving.existing().ifPresent(this::compare);
         tellWhatMayBeHere();
         checkNext();
     }
 
-    private void compare(ExistingFile former) {
-        standing = former;
+    private void compare(ExistingFile previous) {
+        existing = previous;
         comparing = true;
-        waiting.set(0, former.chunkCount());
+        waiting.set(0, previous.chunkCount());
         clearBehindTheEnd(waiting);
-        leftBytes = former.sizeBytes();
+        leftBytes = previous.sizeBytes();
         compareLength();
     }
 
@@ -225,7 +225,7 @@ final class Recovery {
         } else if (!begun) {
             begun = true;
             if (waiting.isEmpty()) {
-                reuseFormer();
+                reusePrevious();
             }
             tellRecovered();
         } else if (waiting.isEmpty() && leftBytes > 0) {
@@ -237,7 +237,7 @@ final class Recovery {
                     header.fileName());
             leftBytes = 0;
             if (!comparing) {
-                reuseFormer();
+                reusePrevious();
             }
         }
     }
@@ -280,14 +280,14 @@ final class Recovery {
         toCheck.clear();
         waiting.clear();
         leftBytes = foundBytes == 0 ? 0 : leftBytes;
-        if (!reuseFormer()) {
+        if (!reusePrevious()) {
             tellWhatMayBeHere();
         }
         copyNext();
     }
 
     /** @return whether the core was told that any chunk may be in it */
-    private boolean reuseFormer() {
+    private boolean reusePrevious() {
         return replaces && reuse.begin(foundBytes > 0 || !right.isEmpty());
     }
 

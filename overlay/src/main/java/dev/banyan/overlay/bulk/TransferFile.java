@@ -54,7 +54,7 @@ final class TransferFile {
     private final boolean grows;
 
     private final @Nullable Path directory;
-    private final PartialCopyCleaner leftOvers;
+    private final PartialCopyCleaner cleaner;
     private final DirectoryStore directories;
     private final FileOpener opener;
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
@@ -68,7 +68,7 @@ final class TransferFile {
             @Nullable ChunkFile source,
             boolean grows,
             @Nullable Path directory,
-            PartialCopyCleaner leftOvers,
+            PartialCopyCleaner cleaner,
             DirectoryStore directories,
             FileOpener opener) {
         this.header = header;
@@ -76,7 +76,7 @@ final class TransferFile {
         this.source = source;
         this.grows = grows;
         this.directory = directory;
-        this.leftOvers = leftOvers;
+        this.cleaner = cleaner;
         this.directories = directories;
         this.opener = opener;
     }
@@ -104,21 +104,21 @@ final class TransferFile {
     static TransferFile copy(
             TransferHeader header,
             Path directory,
-            PartialCopyCleaner leftOvers,
+            PartialCopyCleaner cleaner,
             DirectoryStore directories,
             FileOpener opener,
             ByteBufAllocator allocator) {
-        return new TransferFile(header, allocator, null, false, directory, leftOvers, directories, opener);
+        return new TransferFile(header, allocator, null, false, directory, cleaner, directories, opener);
     }
 
     /** A copy that this node fetches from outside the group; as {@link #copy}. */
     static TransferFile growing(
             TransferHeader header,
             Path directory,
-            PartialCopyCleaner leftOvers,
+            PartialCopyCleaner cleaner,
             FileOpener opener,
             ByteBufAllocator allocator) {
-        return new TransferFile(header, allocator, null, true, directory, leftOvers, DirectoryStore.NONE, opener);
+        return new TransferFile(header, allocator, null, true, directory, cleaner, DirectoryStore.NONE, opener);
     }
 
     /** Sets who decides whether the copy may take its name. Call before {@link #open}; any thread. */
@@ -170,9 +170,9 @@ final class TransferFile {
         }
         if (copy == null) {
             try {
-                leftOvers.sweep(directory);
+                cleaner.sweep(directory);
                 admission.require();
-                copy = destination(directory).open(leftOvers.areKept());
+                copy = destination(directory).open(cleaner.areKept());
             } catch (StoreException e) {
                 failure = e;
                 throw e;
@@ -209,8 +209,8 @@ final class TransferFile {
             frames.add(frame);
         }
         byte[] page = pages.build(0, chunks);
-        Optional<ExistingFile> standing = open().standing();
-        if (standing.isPresent() && standing.get().is(content)) {
+        Optional<ExistingFile> existing = open().existing();
+        if (existing.isPresent() && existing.get().is(content)) {
             return page;
         }
         for (int index = 0; index < frames.size(); index++) {
@@ -228,12 +228,12 @@ final class TransferFile {
     BitSet takeUp(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
         IncomingFile store = open();
         BitSet right = new BitSet();
-        Optional<ExistingFile> standing = store.standing();
-        Reading reading = standing.<Reading>map(file -> file::look).orElse(store::read);
+        Optional<ExistingFile> existing = store.existing();
+        Reading reading = existing.<Reading>map(file -> file::look).orElse(store::read);
         chunks.forEach((index, check) -> {
             if (isRight(index, reading, check)) {
                 right.set(index);
-                standing.ifPresentOrElse(
+                existing.ifPresentOrElse(
                         file -> file.found(index), () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
             }
         });
@@ -245,7 +245,7 @@ final class TransferFile {
     }
 
     /** Opens the version that is at the target now; empty if there is none. The caller closes it. */
-    Optional<SourceContent> former() throws StoreException {
+    Optional<SourceContent> previous() throws StoreException {
         Path target = open().target();
         try {
             return destination(Objects.requireNonNull(directory)).previousVersion(target);
@@ -276,19 +276,19 @@ final class TransferFile {
      * @return whether there are more
      */
     boolean copyOver(long bytes, Pages pages) throws StoreException {
-        ExistingFile standing = open().standing().orElse(null);
+        ExistingFile existing = open().existing().orElse(null);
         long room = bytes;
-        int index = standing == null ? -1 : standing.nextToCopy();
-        while (standing != null && index >= 0 && room > 0) {
-            copyOver(index, standing, pages);
+        int index = existing == null ? -1 : existing.nextToCopy();
+        while (existing != null && index >= 0 && room > 0) {
+            copyOver(index, existing, pages);
             room -= header.chunkLength(index);
-            index = standing.nextToCopy();
+            index = existing.nextToCopy();
         }
         return index >= 0;
     }
 
-    private void copyOver(int index, ExistingFile standing, Pages pages) throws StoreException {
-        ByteBuf frame = read(index, standing::look);
+    private void copyOver(int index, ExistingFile existing, Pages pages) throws StoreException {
+        ByteBuf frame = read(index, existing::look);
         try {
             if (!pages.checkOf(index).matches(frame)) {
                 throw new StoreException(
@@ -300,7 +300,7 @@ final class TransferFile {
         } finally {
             frame.release();
         }
-        standing.copied(index);
+        existing.copied(index);
     }
 
     /** Reads a chunk into a new frame, which the caller releases. */
@@ -311,9 +311,9 @@ final class TransferFile {
     /** Reads one chunk, from the file that has the name already if it was found right there. */
     private void readCopy(long position, int length, ByteBuf into) throws StoreException {
         IncomingFile store = open();
-        Optional<ExistingFile> standing = store.standing();
-        if (standing.isEmpty()
-                || !standing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
+        Optional<ExistingFile> existing = store.existing();
+        if (existing.isEmpty()
+                || !existing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
             store.read(position, length, into);
         }
     }

@@ -60,7 +60,7 @@ public final class TransferRunner {
      * @param sourceLimit bound of what this node sends of all transfers whose source it is
      * @param allocator of the buffers for chunks read from files
      * @param opener opens the temporary files of receivers
-     * @param leftOvers clears receive directories of unfinished copies that are too old
+     * @param cleaner clears receive directories of unfinished copies that are too old
      * @param directories takes what is a directory
      * @param listener is told what happens, on {@code loop}
      */
@@ -74,7 +74,7 @@ public final class TransferRunner {
             Pacer sourceLimit,
             ByteBufAllocator allocator,
             FileOpener opener,
-            PartialCopyCleaner leftOvers,
+            PartialCopyCleaner cleaner,
             DirectoryStore directories,
             TransferListener listener) {}
 
@@ -96,7 +96,7 @@ public final class TransferRunner {
     private final TransferEffectRunner effects;
     private final Recovery recovery;
     /** Replaces the reception of the file in a dry run; otherwise null. */
-    private @Nullable DryRunReceiver rehearsal;
+    private @Nullable DryRunReceiver dryRun;
 
     private final AwaitedPages awaited;
     private final Map<Integer, BulkLinkPort> ports = new LinkedHashMap<>();
@@ -216,7 +216,7 @@ public final class TransferRunner {
     public static TransferRunner fetch(
             Wiring wiring, TransferCore core, Path directory, CompletionStage<?> left, Consumer<DownloadWriter> fetch) {
         TransferFile file =
-                TransferFile.growing(core.header(), directory, wiring.leftOvers(), wiring.opener(), wiring.allocator());
+                TransferFile.growing(core.header(), directory, wiring.cleaner(), wiring.opener(), wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         left.thenRun(() -> runner.execute(() -> {
             if (!runner.over) {
@@ -257,26 +257,21 @@ public final class TransferRunner {
      */
     public static TransferRunner dryRun(Wiring wiring, TransferCore core, Path directory) {
         TransferRunner runner = receiver(wiring, core, directory);
-        DryRunReceiver rehearsal = new DryRunReceiver(
+        DryRunReceiver dryRun = new DryRunReceiver(
                 core.header(),
                 Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM),
                 runner.disk,
                 runner.pages,
                 runner::handle,
                 wiring.listener()::stateChanged);
-        runner.rehearsal = rehearsal;
-        runner.execute(rehearsal::begin);
+        runner.dryRun = dryRun;
+        runner.execute(dryRun::begin);
         return runner;
     }
 
     private static TransferRunner receiver(Wiring wiring, TransferCore core, Path directory) {
         TransferFile file = TransferFile.copy(
-                core.header(),
-                directory,
-                wiring.leftOvers(),
-                wiring.directories(),
-                wiring.opener(),
-                wiring.allocator());
+                core.header(), directory, wiring.cleaner(), wiring.directories(), wiring.opener(), wiring.allocator());
         return new TransferRunner(
                 wiring, core, file.admittedBy(wiring.listener().admission()));
     }
@@ -555,8 +550,8 @@ public final class TransferRunner {
     /** A page of digests has come and is held. */
     void pageCame(int page) {
         recovery.pageCame(page);
-        if (rehearsal != null) {
-            rehearsal.pageCame();
+        if (dryRun != null) {
+            dryRun.pageCame();
         }
     }
 
@@ -620,8 +615,8 @@ public final class TransferRunner {
         }
         over = true;
         recovery.cancel();
-        if (rehearsal != null) {
-            rehearsal.cancel();
+        if (dryRun != null) {
+            dryRun.cancel();
         }
         calls.clear();
         List<BulkLinkPort> open = List.copyOf(ports.values());

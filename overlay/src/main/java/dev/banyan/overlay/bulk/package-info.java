@@ -1,13 +1,11 @@
 /**
- * The event-loop shell of file distribution: {@link dev.banyan.overlay.bulk.TransferRunner} carries out what the pure
- * core of one transfer decides, with links, files and memory.
+ * The event-loop shell of a transfer: {@link dev.banyan.overlay.bulk.TransferRunner} applies the effects of the pure core to links,
+ * files and memory. The package also holds the codecs of bulk links and transfer messages.
  *
- * <p>Flows in: links that others open, frames on them, a file to send or a directory to receive into. Flows out: frames,
- * file work for the disk pool, snapshots of progress, the state of this member. Must not be here: decisions about who
- * gets which chunk from whom (core), who is a neighbour (tree), blocking calls outside the disk pool, actors.
+ * <p>In: links and their frames, and the content to send or the directory to receive into. Out: frames, tasks for the disk pool, progress
+ * snapshots and the state of this member. Not here: the choice of chunks and peers, the tree, actors, and blocking calls outside the disk pool.
  *
- * <p>Threads: everything of one transfer happens on one event loop of the node, without locks, and its links live there too. Results
- * of file work come in from the disk pool.
+ * <p>Each transfer runs on one event loop, together with its links, and needs no locks. Disk tasks post their results to that loop.
  */
 @NullMarked
 package dev.banyan.overlay.bulk;

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a node notes of the hook for something that has arrived, from before that has its name. The note outlives the node.
+ * The durable record of a hook run, written before the content is committed. The components are JSON fields on disk.
  *
- * @param format of this note
- * @param target name of what has arrived, with its path
- * @param transfer that brought it
- * @param source node that sent it
+ * @param format of this record
+ * @param target path of the received file or directory
+ * @param transfer ID of the transfer that delivered it
+ * @param source name of the node that sent it
  * @param version of a directory; empty for a file
- * @param inode tells whether it has the name still; 0 where the file system does not say
- * @param wasThere whether it was here before it was sent
- * @param run names the processes of the last run that has begun; empty before
- * @param result how the hook has ended; empty as long as it is owed
+ * @param inode shows whether the target has since been replaced; 0 if the file system has no inodes
+ * @param wasThere whether the target already had this content
+ * @param run identifies the processes of the last run that started; empty before the first
+ * @param result of the hook; empty while it is pending
  */
 record HookRecord(
         int format,

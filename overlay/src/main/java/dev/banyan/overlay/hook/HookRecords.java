@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The notes of one node, a file for each: {@code NAME-TRANSFER.json}, both as digests. Of each name there is one that has ended at most, besides those
- * that are owed. Blocking; any thread.
+ * Stores each {@link HookRecord} in the file {@code NAME-TRANSFER.json}, where both parts are digests. For each name it keeps the pending
+ * records and at most one finished one. Blocking; any thread.
  */
 final class HookRecords {
     private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);

@@ -33,10 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the operator's program for what has arrived at one node. For one name it runs once at a time. Of what arrives meanwhile the last has its turn
- * next, and the others none. What has a name when the node dies, and whose run had not ended, has another one at the next start.
+ * Runs the operator's hook for the content that one node receives. Runs for the same name never overlap. If several versions arrive during
+ * a run, the hook runs once more, for the newest. If the node stops before a run for committed content has finished, the hook runs again at
+ * the next start.
  *
- * <p>Any thread, unless a method says something else.
+ * <p>Any thread, unless a method states otherwise.
  */
 public final class Hooks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);

@@ -1,6 +1,6 @@
 /**
- * Runs the operator's program for what has arrived. In: what is about to get its name, and that it has it. Out: how the program ended. Notes on
- * disk say which runs are owed after a restart. Nothing here knows of members or transfers beyond their names.
+ * Runs the operator's hook for received files and directories. In: notice before and after each commit. Out: the result of the hook.
+ * Records on disk list the runs that are still pending after a restart. The package knows members and transfers only by name.
  */
 @NullMarked
 package dev.banyan.overlay.hook;

@@ -66,7 +66,7 @@ record Activations(
 
     private void reportRepeat() throws IOException {
         StoredVersion current = versions.get(versions.history().currentNumber());
-        report(current.files(), current.about().id(), Change.REPEAT, List.of(), Optional.empty());
+        report(current.files(), current.metadata().id(), Change.REPEAT, List.of(), Optional.empty());
     }
 
     private void report(Path files, VersionId id, Change change, List<String> senders, Optional<String> damage)
@@ -75,17 +75,17 @@ record Activations(
     }
 
     /** Stores a copy that has just arrived, without making it current. */
-    StoredVersion store(Path holder, VersionMetadata about) throws IOException {
-        versions.identify(about.version());
+    StoredVersion store(Path holder, VersionMetadata metadata) throws IOException {
+        versions.identify(metadata.version());
         synchronized (versions.lock()) {
             versions.requireName();
-            return versions.add(holder, about);
+            return versions.add(holder, metadata);
         }
     }
 
     /** Stores a copy that has just arrived, and makes it current. */
-    StoredVersion release(Path holder, VersionMetadata about) throws IOException {
-        versions.identify(about.version());
+    StoredVersion release(Path holder, VersionMetadata metadata) throws IOException {
+        versions.identify(metadata.version());
         synchronized (versions.lock()) {
             versions.requireName();
 
@@ -93,9 +93,9 @@ record Activations(
             if (isRepeat(history)) {
                 throw repeated();
             }
-            History next = history.release(about.asVersion(versions.nextNumber(), clock.millis()));
-            report(Versions.treeIn(holder), about.id(), Change.SWITCH, List.of(), Optional.empty());
-            StoredVersion version = versions.add(holder, recorded(about, next));
+            History next = history.release(metadata.asVersion(versions.nextNumber(), clock.millis()));
+            report(Versions.filesIn(holder), metadata.id(), Change.SWITCH, List.of(), Optional.empty());
+            StoredVersion version = versions.add(holder, recorded(metadata, next));
             versions.activate(version, next);
             return version;
         }
@@ -107,26 +107,26 @@ record Activations(
             reportRepeat();
             return;
         }
-        VersionMetadata about = VersionMetadata.of(
+        VersionMetadata metadata = VersionMetadata.of(
                 header,
                 ContentId.of(stored, opener),
-                stored.about().entries(),
-                stored.about().withOwners());
+                stored.metadata().entries(),
+                stored.metadata().withOwners());
         synchronized (versions.lock()) {
             History history = versions.history();
             if (isRepeat(history)) {
                 reportRepeat();
                 return;
             }
-            History next = history.release(about.asVersion(stored.number(), clock.millis()));
-            report(stored.files(), about.id(), changeTo(stored, history), List.of(), Optional.empty());
-            versions.rewrite(stored, recorded(about, next));
+            History next = history.release(metadata.asVersion(stored.number(), clock.millis()));
+            report(stored.files(), metadata.id(), changeTo(stored, history), List.of(), Optional.empty());
+            versions.rewrite(stored, recorded(metadata, next));
             versions.activate(stored, next);
         }
     }
 
-    private static VersionMetadata recorded(VersionMetadata about, History next) {
-        return about.with(about.content(), next.current().flatMap(Version::replaced));
+    private static VersionMetadata recorded(VersionMetadata metadata, History next) {
+        return metadata.with(metadata.content(), next.current().flatMap(Version::replaced));
     }
 
     private static Change changeTo(StoredVersion version, History history) {
@@ -173,7 +173,7 @@ record Activations(
                     .toList();
             report(
                     target.files(),
-                    target.about().id(),
+                    target.metadata().id(),
                     isRepeat ? Change.REPEAT : changeTo(target, history),
                     senders,
                     damage);

@@ -12,7 +12,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Computes the content ID of a version: the SHA-256 of its stream, which is the table followed by the contents of all files. Receivers
+ * Computes the content ID of a version: the SHA-256 of its stream, which is the manifest followed by the contents of all files. Receivers
  * compute it, so it depends neither on the chunk size nor on what senders and relays support. Blocking; not thread-safe.
  */
 final class ContentId {
@@ -20,7 +20,7 @@ final class ContentId {
 
     private final MessageDigest digest = Sha256.create();
 
-    /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the table */
+    /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the manifest */
     static String of(StoredVersion version, FileOpener opener) throws IOException {
         DirectoryContent content = version.open(opener);
         try {

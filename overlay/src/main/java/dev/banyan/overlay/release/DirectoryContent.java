@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The stream of a directory, read from its table and from the files themselves. A file that has another size or time than the table says is no part
- * of it any more, and reading fails.
+ * The stream of a directory, read from its manifest and its files. Reading fails if the size or modification time of a file no longer
+ * matches the manifest.
  */
 final class DirectoryContent implements SourceContent {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
@@ -34,8 +34,8 @@ final class DirectoryContent implements SourceContent {
             List.of(Duration.ofNanos(100), Duration.ofMillis(10), Duration.ofSeconds(1));
 
     private final Path root;
-    private final FileChannel table;
-    private final long tableBytes;
+    private final FileChannel manifest;
+    private final long manifestBytes;
     private final long contentBytes;
     private final ManifestIndex index;
     private final FileOpener opener;
@@ -48,41 +48,46 @@ final class DirectoryContent implements SourceContent {
     }
 
     private DirectoryContent(
-            Path root, FileChannel table, ManifestIndex index, long contentBytes, FileOpener opener, Keeping keeping) {
+            Path root,
+            FileChannel manifest,
+            ManifestIndex index,
+            long contentBytes,
+            FileOpener opener,
+            Keeping keeping) {
         this.root = root;
-        this.table = table;
-        this.tableBytes = index.tableBytes();
+        this.manifest = manifest;
+        this.manifestBytes = index.manifestBytes();
         this.contentBytes = contentBytes;
         this.opener = opener;
         this.keeping = keeping;
         this.index = index;
     }
 
-    private static ManifestReader.Bytes bytesOf(FileChannel table) {
-        return (position, length, into) -> Positional.read(table, position, length, into);
+    private static ManifestReader.Bytes bytesOf(FileChannel manifest) {
+        return (position, length, into) -> Positional.read(manifest, position, length, into);
     }
 
-    /** A directory that has just arrived, whose table was checked then; the table is closed with this. */
+    /** Opens a directory that has just arrived, whose manifest is already validated. Closing the result closes the manifest. */
     static DirectoryContent arrived(
-            Path root, FileChannel table, ManifestIndex checked, long contentBytes, FileOpener opener) {
-        return new DirectoryContent(root, table, checked.in(bytesOf(table)), contentBytes, opener, () -> {});
+            Path root, FileChannel manifest, ManifestIndex checked, long contentBytes, FileOpener opener) {
+        return new DirectoryContent(root, manifest, checked.in(bytesOf(manifest)), contentBytes, opener, () -> {});
     }
 
     /**
-     * A directory as its table says.
+     * Validates a manifest and opens the directory that it describes.
      *
-     * @param table is closed with this, or if this fails
+     * @param manifest is closed with this, or if this fails
      * @param contentBytes of all files together
      */
-    static DirectoryContent of(Path root, FileChannel table, long contentBytes, FileOpener opener, Keeping keeping)
+    static DirectoryContent of(Path root, FileChannel manifest, long contentBytes, FileOpener opener, Keeping keeping)
             throws StoreException {
         try {
-            ManifestIndex index = ManifestIndex.of(bytesOf(table), table.size(), contentBytes);
-            return new DirectoryContent(root, table, index, contentBytes, opener, keeping);
+            ManifestIndex index = ManifestIndex.of(bytesOf(manifest), manifest.size(), contentBytes);
+            return new DirectoryContent(root, manifest, index, contentBytes, opener, keeping);
         } catch (IOException e) {
             StoreException failure = StoreException.of("read the manifest of", root, e);
             try {
-                table.close();
+                manifest.close();
             } catch (IOException again) {
                 failure.addSuppressed(again);
             }
@@ -97,16 +102,16 @@ final class DirectoryContent implements SourceContent {
 
     @Override
     public long sizeBytes() {
-        return tableBytes + contentBytes;
+        return manifestBytes + contentBytes;
     }
 
     @Override
-    public FileMetadata traits() {
-        return FileMetadata.UNKNOWN; // The table says them.
+    public FileMetadata metadata() {
+        return FileMetadata.UNKNOWN; // The manifest says them.
     }
 
-    long tableBytes() {
-        return tableBytes;
+    long manifestBytes() {
+        return manifestBytes;
     }
 
     ManifestIndex index() {
@@ -119,11 +124,11 @@ final class DirectoryContent implements SourceContent {
             throw new IllegalArgumentException(
                     "range " + position + "+" + length + " is outside " + root + " of " + sizeBytes() + " bytes");
         }
-        int head = (int) Math.max(0, Math.min(length, tableBytes - position));
+        int head = (int) Math.max(0, Math.min(length, manifestBytes - position));
         try {
-            Positional.read(table, position, head, into);
+            Positional.read(manifest, position, head, into);
             index.pieces(
-                    position + head - tableBytes,
+                    position + head - manifestBytes,
                     length - head,
                     (file, at, offset, count) -> read(file, at, count, into));
         } catch (IOException e) {
@@ -172,7 +177,7 @@ final class DirectoryContent implements SourceContent {
     }
 
     @Override
-    public void keep(FileMetadata traits) throws StoreException {
+    public void keep(FileMetadata metadata) throws StoreException {
         try {
             keeping.keep();
         } catch (IOException e) {
@@ -183,7 +188,7 @@ final class DirectoryContent implements SourceContent {
     @Override
     public void close() throws StoreException {
         try {
-            table.close();
+            manifest.close();
         } catch (IOException e) {
             throw StoreException.of("close the manifest of", root, e);
         }

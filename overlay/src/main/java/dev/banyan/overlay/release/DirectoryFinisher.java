@@ -22,7 +22,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a tree whose contents have come what its table says: links, lengths, owners, modes and times. What an interrupted run has done is done again.
+ * Applies the manifest to a directory whose contents have arrived: links, lengths, owners, modes and times. Idempotent, so that it can be
+ * repeated after an interruption.
  */
 final class DirectoryFinisher {
     private static final int PERMISSIONS = 0777;
@@ -53,7 +54,7 @@ final class DirectoryFinisher {
         this.opener = opener;
     }
 
-    /** Tells of a file whether it has its length and has had {@link #giveTraitsEarly} since its last write. */
+    /** Tells of a file whether it has its length and has had {@link #applyMetadataEarly} since its last write. */
     @FunctionalInterface
     interface Finished {
         /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
@@ -112,7 +113,7 @@ final class DirectoryFinisher {
             requireFilesOf(left.entry);
             throw sameNames(left.entry.text() + " has " + left.names + " entries, but " + names + " were created");
         }
-        giveTraits(left.entry, left.path);
+        applyMetadata(left.entry, left.path);
     }
 
     /** Names a file that was finished early and is gone. */
@@ -145,7 +146,7 @@ final class DirectoryFinisher {
      * Gives a file whose last bytes have come its time and mode, so that little is left to do when the last file has come. The directory above the
      * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} notices.
      */
-    static void giveTraitsEarly(ManifestEntry file, Path path) throws IOException {
+    static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
         if (isPlain(file, path)) {
             giveTime(file, path);
             Files.setAttribute(path, "unix:mode", file.mode());
@@ -172,11 +173,11 @@ final class DirectoryFinisher {
             try (FileChannel channel = PrivateFile.open(path, opener)) {
                 new SparseFile(channel, entry.sizeBytes()).complete();
             }
-            giveTraits(entry, path);
-        } else if (there instanceof PosixFileAttributes posix && hasTraits(entry, posix)) {
+            applyMetadata(entry, path);
+        } else if (there instanceof PosixFileAttributes posix && hasMetadata(entry, posix)) {
             owners.give(path, entry);
         } else {
-            giveTraits(entry, path);
+            applyMetadata(entry, path);
         }
     }
 
@@ -197,13 +198,13 @@ final class DirectoryFinisher {
         }
     }
 
-    private static boolean hasTraits(ManifestEntry entry, PosixFileAttributes there) {
+    private static boolean hasMetadata(ManifestEntry entry, PosixFileAttributes there) {
         return there.lastModifiedTime().toInstant().equals(entry.modified())
                 && FileAttributes.mode(there.permissions()) == entry.mode();
     }
 
     /** The time first: a file that nobody may read cannot get one. */
-    private void giveTraits(ManifestEntry entry, Path path) throws IOException {
+    private void applyMetadata(ManifestEntry entry, Path path) throws IOException {
         owners.give(path, entry);
         giveTime(entry, path);
         if (hasMode(entry, path)) {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the table of a directory as it is now. Names are sorted, so the same directory has the same table. */
+/** Writes the manifest of a directory as it is now. Names are sorted, so the same directory has the same manifest. */
 final class DirectoryScan {
     private static final int SPECIAL_BITS = 06000;
     /** Excluded paths that are remembered, to find links to them. */
@@ -27,7 +27,7 @@ final class DirectoryScan {
 
     private final Path root;
     private final boolean withOwners;
-    private final ManifestWriter table;
+    private final ManifestWriter manifest;
     /** Files that have more names, until all are found. */
     private final Map<FileStatus.Identity, Linked> linked = new HashMap<>();
     /** Directories of which something is left out. */
@@ -68,34 +68,34 @@ final class DirectoryScan {
     /**
      * What was found.
      *
-     * @param version SHA-256 of the table
+     * @param version SHA-256 of the manifest
      * @param contentBytes of all files together
      * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection did not take
-     * @param devices sockets, pipes and devices, which are not in the table
-     * @param specialCount files whose setuid or setgid bit is not in the table
+     * @param devices sockets, pipes and devices, which are not in the manifest
+     * @param specialCount files whose setuid or setgid bit is not in the manifest
      */
     record Found(String version, long contentBytes, Set<String> excluded, Examples devices, long specialCount) {}
 
-    private DirectoryScan(Path root, boolean withOwners, ManifestWriter table) {
+    private DirectoryScan(Path root, boolean withOwners, ManifestWriter manifest) {
         this.root = root;
         this.withOwners = withOwners;
-        this.table = table;
+        this.manifest = manifest;
     }
 
     /**
-     * Writes the table of a directory.
+     * Writes the manifest of a directory.
      *
-     * @param table an empty file
+     * @param manifest an empty file
      * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if something changed while it was read
      */
-    static Found of(Path root, Selection selection, boolean withOwners, FileChannel table) throws StoreException {
-        ManifestWriter writer = new ManifestWriter(table);
+    static Found of(Path root, Selection selection, boolean withOwners, FileChannel manifest) throws StoreException {
+        ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(root, withOwners, writer);
         try {
             scan.add(root, "", FileStatus.of(root));
             scan.enter(root, "", selection);
             String version = writer.finish();
-            scan.requireUnchanged(table, writer.bytes());
+            scan.requireUnchanged(manifest, writer.bytes());
             return new Found(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
         } catch (AccessDeniedException e) {
             throw scan.unreadable(e.getFile(), e);
@@ -152,10 +152,10 @@ final class DirectoryScan {
                             + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.text(path.substring(0, 80)) + "...");
         }
         switch (facts.type()) {
-            case DIRECTORY -> table.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, facts, ""));
+            case DIRECTORY -> manifest.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, facts, ""));
             case LINK -> {
                 String target = RawNames.ofTarget(Files.readSymbolicLink(file));
-                table.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, facts, target));
+                manifest.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, facts, target));
             }
             case FILE -> addFile(file, path, facts);
             case OTHER -> devices.add(RawNames.text(path));
@@ -165,14 +165,14 @@ final class DirectoryScan {
     private void addFile(Path file, String path, FileStatus facts) throws IOException {
         String first = firstName(facts, path);
         if (first != null) {
-            table.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, facts, first));
+            manifest.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, facts, first));
             return;
         }
         if (!Files.isReadable(file)) {
             throw unreadable(file.toString(), new AccessDeniedException(file.toString()));
         }
         contentBytes += facts.sizeBytes();
-        table.add(entry(ManifestEntry.Kind.FILE, file, path, facts, ""));
+        manifest.add(entry(ManifestEntry.Kind.FILE, file, path, facts, ""));
     }
 
     /** Another path of the same file that came before; null if there is none. */
@@ -211,7 +211,7 @@ final class DirectoryScan {
     }
 
     /**
-     * All of it must have been as the table says at one moment: when the last name was read. A directory of which something is left out gets a
+     * All of it must have been as the manifest says at one moment: when the last name was read. A directory of which something is left out gets a
      * new time whenever that changes, so its time says nothing.
      */
     private void requireUnchanged(FileChannel file, long bytes) throws IOException {

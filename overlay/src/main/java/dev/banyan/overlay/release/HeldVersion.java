@@ -48,22 +48,22 @@ public record HeldVersion(
             Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);
             int current = versions.current().map(StoredVersion::number).orElse(History.NONE);
             for (StoredVersion version : versions.all()) {
-                VersionMetadata about = version.about();
+                VersionMetadata metadata = version.metadata();
                 held.add(new HeldVersion(
                         name,
-                        about.version(),
+                        metadata.version(),
                         version.number() == current,
-                        about.before(),
-                        about.transfer(),
-                        about.source(),
-                        about.contentBytes(),
-                        about.entries() - 1, // The directory itself is one.
-                        about.withOwners(),
+                        metadata.before(),
+                        metadata.transfer(),
+                        metadata.source(),
+                        metadata.contentBytes(),
+                        metadata.entries() - 1, // The directory itself is one.
+                        metadata.withOwners(),
                         version.lastUse().toEpochMilli(),
-                        about.content(),
-                        about.beforeContent(),
-                        about.sentMillis(),
-                        about.forAll()));
+                        metadata.content(),
+                        metadata.beforeContent(),
+                        metadata.sentMillis(),
+                        metadata.forAll()));
             }
         }
         return held;

@@ -30,10 +30,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that comes in. Until all of its table is there, everything is written to the stream file, each chunk at its place. Then the contents are moved
- * into their files, and later chunks go there directly, so a release needs its size on disk once.
+ * A directory that is being received. Until the manifest is complete, chunks are written to the stream file at their offsets. The contents
+ * are then moved into their files, and later chunks are written there directly, so a release needs its size on disk only once.
  *
- * <p>No link is made before the last byte has come, and every directory is made here, so nothing is written elsewhere.
+ * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
  */
 final class IncomingDirectory implements DirectoryCopy {
     private static final int PART_BYTES = 1 << 20;
@@ -54,7 +54,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final RecursiveSync sync;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Chunks that came before the table was whole. */
+    /** Chunks that came before the manifest was whole. */
     private final BitSet inStream;
 
     /** Chunks that this life of the node has written into their files. */
@@ -84,7 +84,7 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /**
-     * @param holder for the table and the tree
+     * @param holder for the manifest and the tree
      * @param there chunks that an earlier life says it has written; they are compared one by one, wherever they are
      * @param ownersAllowed whether files may get the owners of the originals, if this node can give them
      */
@@ -100,7 +100,7 @@ final class IncomingDirectory implements DirectoryCopy {
         this.header = header;
         this.release = TransferKind.Directory.of(header).directory();
         this.holder = holder;
-        this.root = Versions.treeIn(holder);
+        this.root = Versions.filesIn(holder);
         this.streamFile = streamFile;
         this.ownersAllowed = ownersAllowed;
         this.landing = landing;
@@ -108,10 +108,10 @@ final class IncomingDirectory implements DirectoryCopy {
         this.sync = new RecursiveSync(root, opener);
         this.inStream = (BitSet) there.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
-        if (streamFile.size() > 0 && isTableRight()) {
+        if (streamFile.size() > 0 && isManifestVerified()) {
             index = placed();
         } else {
-            RecursiveDelete.delete(holder); // Without the table nobody knows what it is.
+            RecursiveDelete.delete(holder); // Without the manifest nobody knows what it is.
         }
     }
 
@@ -129,7 +129,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 stream.write(position, bytes);
                 synchronized (inStream) {
                     inStream.set(chunk);
-                    mayPlace = position < release.manifestBytes() && hasWholeTable();
+                    mayPlace = position < release.manifestBytes() && hasWholeManifest();
                 }
             }
         } finally {
@@ -145,14 +145,14 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private boolean hasWholeTable() {
+    private boolean hasWholeManifest() {
         return inStream.nextClearBit(0) >= (release.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
     }
 
-    /** Once the table is right, what has come of the contents goes to its place. */
+    /** Once the manifest is right, what has come of the contents goes to its place. */
     private void placeIfPossible() throws IOException {
         requireIntact();
-        if (index == null && hasWholeTable() && isTableRight()) {
+        if (index == null && hasWholeManifest() && isManifestVerified()) {
             try {
                 index = placed();
             } catch (IOException e) {
@@ -182,7 +182,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /**
      * Works from the end and shortens the stream file on the way. In an update it holds nearly the whole release by now: the chunks of the
-     * previous version are reused before the table, which has changed, arrives.
+     * previous version are reused before the manifest, which has changed, arrives.
      */
     private void moveContents(ManifestIndex known) throws IOException {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
@@ -204,7 +204,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private boolean isTableRight() throws IOException {
+    private boolean isManifestVerified() throws IOException {
         MessageDigest digest = Sha256.create();
         ByteBuf part = PooledByteBufAllocator.DEFAULT.heapBuffer(PART_BYTES, PART_BYTES);
         try {
@@ -223,7 +223,7 @@ final class IncomingDirectory implements DirectoryCopy {
         int length = bytes.readableBytes();
         int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
         if (head > 0) {
-            requireSameTable(position, bytes.slice(bytes.readerIndex(), head));
+            requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
         }
         known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
             Path path = pathOf(file);
@@ -235,7 +235,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 }
             }
             if (at + count == file.sizeBytes()) {
-                DirectoryFinisher.giveTraitsEarly(file, path);
+                DirectoryFinisher.applyMetadataEarly(file, path);
             }
         });
         synchronized (inFiles) {
@@ -244,8 +244,8 @@ final class IncomingDirectory implements DirectoryCopy {
         sync.wrote(length);
     }
 
-    /** The paths in the table were checked: it must not become another one. */
-    private void requireSameTable(long position, ByteBuf bytes) throws IOException {
+    /** The paths in the manifest were checked: it must not become another one. */
+    private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
         ByteBuf known = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
         try {
@@ -326,13 +326,13 @@ final class IncomingDirectory implements DirectoryCopy {
         new DirectoryFinisher(root, known, withOwners, opener)
                 .finish((file, contentAt) -> !withOwners && cameAtOnce(file, contentAt));
         sync.await(known);
-        try (FileChannel table = PrivateFile.open(Versions.tableIn(holder), opener)) {
+        try (FileChannel manifest = PrivateFile.open(Versions.manifestIn(holder), opener)) {
             long done = 0;
             while (done < release.manifestBytes()) {
-                done += streamFile.transferTo(done, release.manifestBytes() - done, table.position(done));
+                done += streamFile.transferTo(done, release.manifestBytes() - done, manifest.position(done));
             }
-            table.truncate(done);
-            table.force(true);
+            manifest.truncate(done);
+            manifest.force(true);
         }
         lock.writeLock().lock();
         try {

@@ -33,24 +33,24 @@ final class Integrity {
     private Integrity(StoredVersion version, FileOpener opener) {
         this.version = version;
         this.opener = opener;
-        this.hashes = version.about().id().isExact();
+        this.hashes = version.metadata().id().isExact();
     }
 
     /** Describes the first modification found; empty if the version is intact. Reads all its files. */
     static Optional<String> damage(StoredVersion version, FileOpener opener) {
-        try (FileChannel table = version.openTable(opener)) {
-            return new Integrity(version, opener).check(table);
+        try (FileChannel manifest = version.openManifest(opener)) {
+            return new Integrity(version, opener).check(manifest);
         } catch (IOException e) {
             return Optional.of("it cannot be read: " + e.getMessage());
         }
     }
 
-    private Optional<String> check(FileChannel table) throws IOException {
-        id.add(table, table.size());
+    private Optional<String> check(FileChannel manifest) throws IOException {
+        id.add(manifest, manifest.size());
         ManifestReader entries = ManifestIndex.of(
-                        (position, length, into) -> Positional.read(table, position, length, into),
-                        table.size(),
-                        version.about().contentBytes())
+                        (position, length, into) -> Positional.read(manifest, position, length, into),
+                        manifest.size(),
+                        version.metadata().contentBytes())
                 .read();
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
@@ -68,7 +68,7 @@ final class Integrity {
         if (!hashes) {
             return suspect;
         }
-        return id.finish().equals(version.about().content())
+        return id.finish().equals(version.metadata().content())
                 ? Optional.empty()
                 : suspect.or(() -> Optional.of("the contents differ from the version ID"));
     }

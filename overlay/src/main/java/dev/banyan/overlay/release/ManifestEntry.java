@@ -3,7 +3,7 @@ package dev.banyan.overlay.release;
 import java.time.Instant;
 
 /**
- * One line of the table of a directory.
+ * One entry of a manifest.
  *
  * @param path below the directory, as {@link RawNames raw} bytes with '/' in between; empty for the directory itself
  * @param mode POSIX bits, 0..07777; -1 where the source has none
@@ -15,7 +15,7 @@ import java.time.Instant;
  */
 record ManifestEntry(
         Kind kind, String path, int mode, Instant modified, long sizeBytes, String target, String owner, String group) {
-    /** What it is; the order is that of the numbers in the table. */
+    /** The type of an entry. */
     enum Kind {
         DIRECTORY(0),
         FILE(1),

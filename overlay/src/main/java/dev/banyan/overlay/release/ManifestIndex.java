@@ -4,11 +4,11 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Finds the files that a range of a directory's contents covers. Holds two numbers for {@value ManifestWriter#BLOCK} entries, and reads the table for the rest. Any thread. */
+/** Finds the files that a range of a directory's contents covers. Holds two numbers for {@value ManifestWriter#BLOCK} entries, and reads the manifest for the rest. Any thread. */
 final class ManifestIndex {
-    private final ManifestReader.Bytes table;
-    private final long tableBytes;
-    private final long[] tablePositions;
+    private final ManifestReader.Bytes manifest;
+    private final long manifestBytes;
+    private final long[] manifestPositions;
     private final long[] contentPositions;
     private final int entries;
 
@@ -26,43 +26,47 @@ final class ManifestIndex {
     }
 
     private ManifestIndex(
-            ManifestReader.Bytes table, long tableBytes, long[] tablePositions, long[] contentPositions, int entries) {
-        this.table = table;
-        this.tableBytes = tableBytes;
-        this.tablePositions = tablePositions;
+            ManifestReader.Bytes manifest,
+            long manifestBytes,
+            long[] manifestPositions,
+            long[] contentPositions,
+            int entries) {
+        this.manifest = manifest;
+        this.manifestBytes = manifestBytes;
+        this.manifestPositions = manifestPositions;
         this.contentPositions = contentPositions;
         this.entries = entries;
     }
 
-    /** The same for a copy of the table. */
+    /** The same for a copy of the manifest. */
     ManifestIndex in(ManifestReader.Bytes copy) {
-        return new ManifestIndex(copy, tableBytes, tablePositions, contentPositions, entries);
+        return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entries);
     }
 
-    long tableBytes() {
-        return tableBytes;
+    long manifestBytes() {
+        return manifestBytes;
     }
 
     /**
-     * Reads the whole table and checks it.
+     * Reads the whole manifest and checks it.
      *
      * @param contentBytes of all files together
      * @throws StoreException if it breaks the {@link ManifestRules}, or the files have another number of bytes
      */
-    static ManifestIndex of(ManifestReader.Bytes table, long tableBytes, long contentBytes) throws IOException {
-        long[] tablePositions = new long[16];
+    static ManifestIndex of(ManifestReader.Bytes manifest, long manifestBytes, long contentBytes) throws IOException {
+        long[] manifestPositions = new long[16];
         long[] contentPositions = new long[16];
         int count = 0;
         ManifestRules rules = new ManifestRules();
-        ManifestReader reader = new ManifestReader(table, 0, tableBytes, 0);
+        ManifestReader reader = new ManifestReader(manifest, 0, manifestBytes, 0);
         while (reader.hasNext()) {
             int block = count / ManifestWriter.BLOCK;
             if (count % ManifestWriter.BLOCK == 0) {
-                if (block == tablePositions.length) {
-                    tablePositions = Arrays.copyOf(tablePositions, block * 2);
+                if (block == manifestPositions.length) {
+                    manifestPositions = Arrays.copyOf(manifestPositions, block * 2);
                     contentPositions = Arrays.copyOf(contentPositions, block * 2);
                 }
-                tablePositions[block] = reader.position();
+                manifestPositions[block] = reader.position();
                 contentPositions[block] = reader.nextContentAt();
                 reader.beginBlock();
             }
@@ -75,9 +79,9 @@ final class ManifestIndex {
         }
         int blocks = (count + ManifestWriter.BLOCK - 1) / ManifestWriter.BLOCK;
         return new ManifestIndex(
-                table,
-                tableBytes,
-                Arrays.copyOf(tablePositions, blocks),
+                manifest,
+                manifestBytes,
+                Arrays.copyOf(manifestPositions, blocks),
                 Arrays.copyOf(contentPositions, blocks),
                 count);
     }
@@ -89,13 +93,13 @@ final class ManifestIndex {
 
     /** The entries from the first on. */
     ManifestReader read() {
-        return new ManifestReader(table, 0, tableBytes, 0);
+        return new ManifestReader(manifest, 0, manifestBytes, 0);
     }
 
     /**
      * Calls with all that is in a range of the contents, in order.
      *
-     * @param position in bytes behind the table
+     * @param position in bytes after the manifest
      */
     void pieces(long position, int length, Piece piece) throws IOException {
         if (length == 0) {
@@ -103,7 +107,8 @@ final class ManifestIndex {
         }
         int found = Arrays.binarySearch(contentPositions, position);
         int block = found >= 0 ? found : -found - 2;
-        ManifestReader reader = new ManifestReader(table, tablePositions[block], tableBytes, contentPositions[block]);
+        ManifestReader reader =
+                new ManifestReader(manifest, manifestPositions[block], manifestBytes, contentPositions[block]);
         int done = 0;
         while (done < length) {
             ManifestEntry entry = reader.next();

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 
-/** Reads the table of a directory from one of its whole paths on; the form is that of {@link ManifestWriter}. */
+/** Reads a manifest, starting at any entry that has its full path. {@link ManifestWriter} defines the format. */
 final class ManifestReader {
     /** Longest path of an entry, and longest target of a link, as Linux has it. */
     static final int PATH_BYTES_MAX = 4095;
@@ -19,7 +19,7 @@ final class ManifestReader {
 
     private static final ManifestEntry.Kind[] KINDS = ManifestEntry.Kind.values();
 
-    /** Where the table is read. */
+    /** Where the manifest is read. */
     @FunctionalInterface
     interface Bytes {
         /** Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity suffices. */
@@ -36,8 +36,8 @@ final class ManifestReader {
 
     /**
      * @param from where an entry with its whole path begins
-     * @param end of the table
-     * @param contentAt where the content of that entry begins, in bytes behind the table
+     * @param end of the manifest
+     * @param contentAt where the content of that entry begins, in bytes after the manifest
      */
     ManifestReader(Bytes bytes, long from, long end, long contentAt) {
         this.bytes = bytes;
@@ -50,7 +50,7 @@ final class ManifestReader {
         return position() < end;
     }
 
-    /** Where the next entry begins in the table. */
+    /** Where the next entry begins in the manifest. */
     long position() {
         return filledTo - buffer.readableBytes();
     }
@@ -60,7 +60,7 @@ final class ManifestReader {
         previous = "";
     }
 
-    /** Where the content of the last entry begins, in bytes behind the table. */
+    /** Where the content of the last entry begins, in bytes after the manifest. */
     long contentAt() {
         return contentAt;
     }

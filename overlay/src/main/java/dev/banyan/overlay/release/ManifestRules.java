@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What a table must be like, whoever wrote it: every entry is in a directory of the table, which is no link; names lead nowhere else; no name comes twice.
- * Entries come in the order of their names, each directory right before what is in it.
+ * Validates an untrusted manifest. The parent of every entry must be a directory in the manifest, not a link; no path may leave the
+ * directory; no name may occur twice. Entries are sorted by name, with each directory immediately before its contents.
  */
 final class ManifestRules {
     private static final int NAME_BYTES_MAX = 255;

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * Writes the table of a directory.
+ * Writes the manifest of a directory.
  *
  * <p>An entry is: its kind (one byte), how many bytes its path shares with the one before, the rest of the path, mode + 1, seconds and nanoseconds of its time, the size
  * of a file or the target of a link, owner and group. Texts have their length in front. Numbers have seven bits in each byte, lowest first;
@@ -91,13 +91,13 @@ final class ManifestWriter {
         buffer.clear();
     }
 
-    /** Ends the table. @return its SHA-256, which names this version of the directory */
+    /** Ends the manifest and returns its SHA-256, which identifies this version of the directory. */
     String finish() throws IOException {
         flush();
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Length of the table, once it is finished. */
+    /** Length of the manifest, once it is finished. */
     long bytes() {
         return bytes;
     }

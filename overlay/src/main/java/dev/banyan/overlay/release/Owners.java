@@ -14,7 +14,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Gives files the owners and the bits for other rights that their table says, or none of that. */
+/** Applies the owners and the setuid and setgid bits in a manifest, if they are to be preserved. */
 final class Owners {
     private static final int SPECIAL_BITS = 06000;
 

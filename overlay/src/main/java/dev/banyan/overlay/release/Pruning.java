@@ -50,7 +50,7 @@ record Pruning(InstantSource clock, Executor disk) {
             return Optional.empty();
         }
         long bytes = surplus.stream()
-                .mapToLong(version -> version.about().contentBytes())
+                .mapToLong(version -> version.metadata().contentBytes())
                 .sum();
         Instant due =
                 surplus.get(surplus.size() - 1).lastUse().plus(History.GRACE).plus(SLACK);

@@ -171,9 +171,9 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** Whether its names, modes, times and links still match the manifest. */
     private static boolean isUnmodified(StoredVersion version, DirectoryHeader release) throws IOException {
         Path file = Files.createTempFile(version.directory(), "check", "");
-        try (FileChannel table = FileChannel.open(
+        try (FileChannel manifest = FileChannel.open(
                 file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), table)
+            return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), manifest)
                     .version()
                     .equals(release.version());
         }
@@ -213,10 +213,10 @@ public final class ReceivedDirectories implements DirectoryStore {
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        VersionMetadata about = found.get().about();
+        VersionMetadata metadata = found.get().metadata();
         DirectoryContent content = found.get().open(opener);
-        DirectoryHeader header =
-                DirectoryHeader.of(about.version(), content.tableBytes(), about.keepVersions(), about.withOwners());
+        DirectoryHeader header = DirectoryHeader.of(
+                metadata.version(), content.manifestBytes(), metadata.keepVersions(), metadata.withOwners());
         return Optional.of(new SentDirectory(content, header, List.of()));
     }
 
@@ -246,7 +246,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 Versions versions = new Versions(receiveDirectory.resolve(name), opener);
                 pruning.runNowAndLater(versions);
                 List<String> manifests = versions.all().stream()
-                        .map(version -> version.about().version())
+                        .map(version -> version.metadata().version())
                         .toList();
                 for (String manifest : manifests) {
                     if (manifests.indexOf(manifest) != manifests.lastIndexOf(manifest)) {
@@ -279,7 +279,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** Moves a complete copy into the versions of its directory. */
     @FunctionalInterface
     private interface Commit {
-        StoredVersion apply(Path holder, VersionMetadata about) throws IOException;
+        StoredVersion apply(Path holder, VersionMetadata metadata) throws IOException;
     }
 
     private DirectoryCopy unpack(Activations activations, Path tree, FileChannel stream, BitSet there, Commit commit)
@@ -289,11 +289,11 @@ public final class ReceivedDirectories implements DirectoryStore {
                 header,
                 landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
                 (holder, index, withOwners, content) -> {
-                    VersionMetadata about = VersionMetadata.of(header, content, index.entries(), withOwners);
-                    StoredVersion version = commit.apply(holder, about);
+                    VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+                    StoredVersion version = commit.apply(holder, metadata);
                     pruning.schedule(activations.versions());
                     return DirectoryContent.arrived(
-                            version.files(), version.openTable(opener), index, about.contentBytes(), opener);
+                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener);
                 });
     }
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a tree to disk. File by file that takes some milliseconds each (measured: 54 s for 20,000 files, 0.5 s for 3,000 at once), and Java knows no other way. So for
- * more than a few the program {@code sync} of the system does it at once.
+ * Makes a directory and all its files durable. Java can sync only file by file, which takes milliseconds each (measured: 54 s for 20,000
+ * files, against 0.5 s for 3,000 at once). For more than a few files, it therefore runs the system's {@code sync} program.
  */
 final class RecursiveSync {
     private static final Logger LOG = LoggerFactory.getLogger(RecursiveSync.class);

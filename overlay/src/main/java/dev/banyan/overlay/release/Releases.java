@@ -126,7 +126,7 @@ public final class Releases {
             count += bytes <= answerBytesMax ? 1 : 0;
         }
         if (count < ordered.size()) {
-            LOG.warn("only {} of the {} versions of directories here fit into an answer", count, ordered.size());
+            LOG.warn("only {} of the {} versions on this node fit into a response", count, ordered.size());
         }
         return ordered.subList(0, count);
     }
@@ -209,7 +209,7 @@ public final class Releases {
                 .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
                 .toList();
         List<String> notes = new ArrayList<>();
-        note(notes, "the version was chosen without an answer from ", silent);
+        note(notes, "the version was chosen without a response from ", silent);
         note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
         note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());
         return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));
@@ -227,7 +227,7 @@ public final class Releases {
             return;
         }
         ReceiveCompletion arrival = new ReceiveCompletion(storage.hooks(), rollback);
-        supply.obtain(rollback, directory)
+        var unused = supply.obtain(rollback, directory)
                 .thenCompose(ready -> storage.<MemberState>onDisk(() -> {
                     storage.directories().reportingTo(arrival).rollBack(directory, rollback);
                     return new MemberState.Verified();

@@ -17,15 +17,15 @@ final class SendWarnings {
      *
      * @param root real path of the directory
      * @param given its path as the user wrote it
-     * @param table what the scan wrote
+     * @param manifest what the scan wrote
      */
-    static List<String> of(Path root, Path given, FileChannel table, DirectoryScan.Found found, IgnoreRules rules)
+    static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Found found, IgnoreRules rules)
             throws IOException {
         Path absolute = given.toAbsolutePath().normalize();
         LinkCheck links = new LinkCheck(root, absolute, found.excluded());
         Examples misnamed = new Examples();
         boolean hasFiles = false;
-        ManifestReader entries = entries(table);
+        ManifestReader entries = entries(manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
@@ -54,7 +54,7 @@ final class SendWarnings {
         }
         warnings.addAll(links.warnings());
         warnings.addAll(AttributeCheck.of(root, sink -> {
-            for (ManifestReader all = entries(table); all.hasNext(); ) {
+            for (ManifestReader all = entries(manifest); all.hasNext(); ) {
                 ManifestEntry entry = all.next();
                 if (entry.kind() != ManifestEntry.Kind.SYMBOLIC_LINK) {
                     sink.accept(entry.path().isEmpty() ? "." : entry.path());
@@ -81,8 +81,8 @@ final class SendWarnings {
         };
     }
 
-    private static ManifestReader entries(FileChannel table) throws IOException {
+    private static ManifestReader entries(FileChannel manifest) throws IOException {
         return new ManifestReader(
-                (position, length, into) -> Positional.read(table, position, length, into), 0, table.size(), 0);
+                (position, length, into) -> Positional.read(manifest, position, length, into), 0, manifest.size(), 0);
     }
 }

@@ -22,7 +22,7 @@ public record SentDirectory(SourceContent content, DirectoryHeader header, List<
      *
      * @param exclude patterns of what is left out, as in {@code .gitignore}
      * @param include patterns of what is taken nevertheless
-     * @param table empty file that this closes, in the end or if it fails
+     * @param manifest empty file that this closes, in the end or if it fails
      * @param withOwners as in {@link DirectoryHeader}
      * @param keepVersions as in {@link DirectoryHeader}
      */
@@ -32,24 +32,24 @@ public record SentDirectory(SourceContent content, DirectoryHeader header, List<
             List<String> include,
             boolean withOwners,
             int keepVersions,
-            FileChannel table)
+            FileChannel manifest)
             throws StoreException {
         try {
             Path root = directory.toRealPath();
             IgnoreRules rules = IgnoreRules.of(exclude, include);
-            DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, table);
-            List<String> notes = SendWarnings.of(root, directory, table, found, rules);
+            DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, manifest);
+            List<String> notes = SendWarnings.of(root, directory, manifest, found, rules);
             DirectoryContent content =
-                    DirectoryContent.of(root, table, found.contentBytes(), FileOpener.SYSTEM, () -> {});
+                    DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
             DirectoryHeader header =
-                    DirectoryHeader.of(found.version(), content.tableBytes(), keepVersions, withOwners);
+                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
             return new SentDirectory(content, header, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)
                     : new StoreException(StoreException.Kind.IO, "cannot send " + directory + ": " + e.getMessage(), e);
             try {
-                table.close();
+                manifest.close();
             } catch (IOException again) {
                 failure.addSuppressed(again);
             }

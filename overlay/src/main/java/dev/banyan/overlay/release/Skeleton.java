@@ -10,12 +10,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Makes the empty directories of a tree, for this node's user alone. */
+/** Creates the empty subdirectories of an incoming directory, accessible only to this node's user. */
 record Skeleton(Path holder, ManifestIndex index) {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     void make() throws IOException {
-        Path root = Versions.treeIn(holder);
+        Path root = Versions.filesIn(holder);
         boolean isPosix = root.getFileSystem().supportedFileAttributeViews().contains("posix");
         FileAttribute<?>[] attributes = isPosix
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)}

@@ -12,25 +12,25 @@ import java.util.Set;
 /**
  * A complete version on disk.
  *
- * @param directory holds its files, table and metadata
+ * @param directory holds its files, manifest and metadata
  * @param lastUse when it arrived or stopped being current
  */
-record StoredVersion(int number, Path directory, VersionMetadata about, Instant lastUse) {
+record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
     Path files() {
-        return Versions.treeIn(directory);
+        return Versions.filesIn(directory);
     }
 
     Version asVersion() {
-        return about.asVersion(number, lastUse.toEpochMilli());
+        return metadata.asVersion(number, lastUse.toEpochMilli());
     }
 
-    FileChannel openTable(FileOpener opener) throws IOException {
-        return opener.open(Versions.tableIn(directory), Set.of(StandardOpenOption.READ));
+    FileChannel openManifest(FileOpener opener) throws IOException {
+        return opener.open(Versions.manifestIn(directory), Set.of(StandardOpenOption.READ));
     }
 
     /** The stream in which it arrived; the caller closes it. */
     DirectoryContent open(FileOpener opener, DirectoryContent.Keeping keeping) throws IOException {
-        return DirectoryContent.of(files(), openTable(opener), about.contentBytes(), opener, keeping);
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping);
     }
 
     DirectoryContent open(FileOpener opener) throws IOException {

@@ -15,14 +15,14 @@ import java.util.Optional;
  * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end with {@code before}.
  *
  * @param format of this file
- * @param version SHA-256 of the table
+ * @param version SHA-256 of the manifest
  * @param transfer that brought it
  * @param source node that sent it
  * @param contentBytes of all files together
  * @param entries names in it
  * @param keepVersions previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals
- * @param before table digest of the version that this one replaced; empty if there was none
+ * @param before manifest digest of the version that this one replaced; empty if there was none
  * @param content content ID; empty if unknown
  * @param beforeContent content ID of the version that this one replaced; empty if unknown
  * @param sentMillis clock reading of the release; 0 if unknown
@@ -73,9 +73,9 @@ record VersionMetadata(
     }
 
     static VersionMetadata read(Path file) throws IOException {
-        VersionMetadata about = JsonFile.read(file, VersionMetadata.class);
-        JsonFile.requireFormat(about.format(), FORMAT);
-        return about;
+        VersionMetadata metadata = JsonFile.read(file, VersionMetadata.class);
+        JsonFile.requireFormat(metadata.format(), FORMAT);
+        return metadata;
     }
 
     VersionId id() {

@@ -129,13 +129,14 @@ public final class VersionSupply {
             return earlier.ended();
         }
         LOG.info("downloading version {} of {} from {}", request.version().shortText(), request.name(), holder);
-        CompletableFuture.completedFuture(List.of(holder))
+        // Neither stage can fail: handle() turns a failed query into false.
+        var unusedQuery = CompletableFuture.completedFuture(List.of(holder))
                 .thenCompose(to -> questions.ask(request, TIMEOUT, to))
                 .handle((answers, failure) ->
                         failure == null && answers.byMember().containsValue(true))
                 .thenAccept(isSent -> supply.started()
                         .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS));
-        supply.started().thenAccept(isStarted -> {
+        var unusedCleanup = supply.started().thenAccept(isStarted -> {
             if (!isStarted) {
                 end(fileName, supply);
             }

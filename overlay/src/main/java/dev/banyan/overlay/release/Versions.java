@@ -39,7 +39,7 @@ final class Versions {
     private static final List<Object> LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
-    private static final String TABLE = "table";
+    private static final String MANIFEST = "table";
     private static final String ABOUT = "about";
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
@@ -57,12 +57,12 @@ final class Versions {
         this.opener = opener;
     }
 
-    static Path treeIn(Path holder) {
+    static Path filesIn(Path holder) {
         return holder.resolve(StoredName.FILES);
     }
 
-    static Path tableIn(Path holder) {
-        return holder.resolve(TABLE);
+    static Path manifestIn(Path holder) {
+        return holder.resolve(MANIFEST);
     }
 
     Path target() {
@@ -83,9 +83,9 @@ final class Versions {
         List<StoredVersion> versions = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
             try {
-                Path about = path.resolve(ABOUT);
-                Instant lastUse = Files.getLastModifiedTime(about).toInstant();
-                versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(about), lastUse));
+                Path metadata = path.resolve(ABOUT);
+                Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
+                versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
             } catch (IOException e) {
                 LOG.warn("{} is not a usable version of {}: {}", path, target, e.toString());
             }
@@ -153,7 +153,7 @@ final class Versions {
     /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
     void identify(String manifest) throws IOException {
         for (StoredVersion version : all()) {
-            if (version.about().id().equals(new VersionId(manifest, ""))) {
+            if (version.metadata().id().equals(new VersionId(manifest, ""))) {
                 try {
                     setContentId(version.number(), ContentId.of(version, opener));
                 } catch (StoreException e) {
@@ -166,7 +166,7 @@ final class Versions {
     private void setContentId(int number, String content) throws IOException {
         synchronized (lock()) {
             StoredVersion version = get(number);
-            rewrite(version, version.about().with(content, version.about().replaced()));
+            rewrite(version, version.metadata().with(content, version.metadata().replaced()));
             setLastUse(version, version.lastUse());
         }
     }
@@ -182,10 +182,10 @@ final class Versions {
     /**
      * Takes over a complete version.
      *
-     * @param holder of its files and table, in the same file system
+     * @param holder of its files and manifest, in the same file system
      */
-    StoredVersion add(Path holder, VersionMetadata about) throws IOException {
-        JsonFile.write(holder.resolve(ABOUT), about);
+    StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
+        JsonFile.write(holder.resolve(ABOUT), metadata);
         VersionLayout.openToAll(holder);
         DirectorySync.sync(holder, opener);
         Path home = layout.createHome();
@@ -194,15 +194,15 @@ final class Versions {
             try {
                 Files.move(holder, place, StandardCopyOption.ATOMIC_MOVE);
                 DirectorySync.sync(home, opener);
-                return new StoredVersion(number, place, about, Instant.now());
+                return new StoredVersion(number, place, metadata, Instant.now());
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
                 LOG.debug("{} was created by another node that shares the receive directory", place);
             }
         }
     }
 
-    void rewrite(StoredVersion version, VersionMetadata about) throws IOException {
-        JsonFile.write(version.directory().resolve(ABOUT), about);
+    void rewrite(StoredVersion version, VersionMetadata metadata) throws IOException {
+        JsonFile.write(version.directory().resolve(ABOUT), metadata);
     }
 
     /**

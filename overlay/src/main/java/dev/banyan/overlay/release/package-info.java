@@ -1,8 +1,9 @@
 /**
- * Directories as one stream of bytes: a table of names, modes, times and links, and then the contents of all files in the same order.
+ * Receives files and directories in order, and keeps the versions of directories. A directory travels as one stream: a manifest of names,
+ * modes, times and links, followed by the contents of all files in the same order.
  *
- * <p>Flows in: a directory to send, or pieces of its stream in any order. Flows out: the stream, or the directory with its former versions.
- * Must not be here: who gets which piece from whom, links, threads. Everything blocks and belongs on the disk pool.
+ * <p>In: a directory to send, chunks of its stream in any order, and requests to list or roll back versions. Out: the stream, or the directory
+ * with its previous versions. Not here: the choice of chunks and peers, and links. File access blocks and runs on the disk pool.
  */
 @NullMarked
 package dev.banyan.overlay.release;

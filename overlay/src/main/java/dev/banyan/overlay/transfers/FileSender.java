@@ -109,7 +109,7 @@ public final class FileSender implements ReleaseSender {
             }
             long stamp = options.rehearsal() ? 0 : stamps.nextForFile();
             SourceFile source = SourceFile.open(file, FileOpener.SYSTEM);
-            return beginFile(fileName, source, source.traits(), stamp, recipients, options);
+            return beginFile(fileName, source, source.metadata(), stamp, recipients, options);
         } catch (StoreException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }

@@ -30,18 +30,18 @@ class PreviousVersionTest extends TransferNodes {
         source = node("source");
     }
 
-    private TransferNode nodeThatHas(String name, byte[] former) throws IOException {
+    private TransferNode nodeThatHas(String name, byte[] previous) throws IOException {
         TransferNode node = node(name);
-        Files.write(node.directory.resolve("file"), former);
+        Files.write(node.directory.resolve("file"), previous);
         return node;
     }
 
     /** The content without some bytes, and with others in their place. */
     private byte[] replaced(int from, int bytes, int by) {
-        byte[] former = new byte[FILE_BYTES - bytes + by];
-        System.arraycopy(content, 0, former, 0, from);
-        System.arraycopy(content, from + bytes, former, from + by, FILE_BYTES - from - bytes);
-        return former;
+        byte[] previous = new byte[FILE_BYTES - bytes + by];
+        System.arraycopy(content, 0, previous, 0, from);
+        System.arraycopy(content, from + bytes, previous, from + by, FILE_BYTES - from - bytes);
+        return previous;
     }
 
     private void receivesWithAtMost(TransferNode member, int chunks) throws IOException {
@@ -62,11 +62,11 @@ class PreviousVersionTest extends TransferNodes {
 
     @Test
     void changesInPlaceCostTheirChunks() throws Exception {
-        byte[] former = content.clone();
+        byte[] previous = content.clone();
         for (int at : new int[] {0, FILE_BYTES / 3, FILE_BYTES / 2}) {
-            former[at] ^= 1;
+            previous[at] ^= 1;
         }
-        TransferNode member = nodeThatHas("member", former);
+        TransferNode member = nodeThatHas("member", previous);
         member.receive(source.send(original, CHUNK_BYTES), source);
         receivesWithAtMost(member, 3);
     }

@@ -138,16 +138,16 @@ class StreamedTransferTest extends TransferNodes {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 30 * CHUNK_BYTES, 30 * CHUNK_BYTES + 5, 200 * CHUNK_BYTES, 250 * CHUNK_BYTES})
-    void takesTheBeginOfAFormerFileOfAnotherLength(int formerBytes) throws Exception {
+    void takesTheBeginOfAFormerFileOfAnotherLength(int previousBytes) throws Exception {
         TransferNode member = node("member");
-        Files.write(member.directory.resolve("file"), Arrays.copyOf(content, formerBytes));
+        Files.write(member.directory.resolve("file"), Arrays.copyOf(content, previousBytes));
         member.receive(stream.header(), source);
         append(0, content.length);
         stream.file().end();
         await().until(member::isVerified);
         assertThat(member.file()).hasBinaryContent(content);
         assertThat(names(member.directory)).containsExactly("file");
-        int same = formerBytes > content.length ? content.length : formerBytes / CHUNK_BYTES * CHUNK_BYTES;
+        int same = previousBytes > content.length ? content.length : previousBytes / CHUNK_BYTES * CHUNK_BYTES;
         assertThat(member.snapshotAtEnd().stats().receivedBytes()).isEqualTo(content.length - same);
     }
 

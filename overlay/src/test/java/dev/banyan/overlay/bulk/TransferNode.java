@@ -76,7 +76,7 @@ final class TransferNode implements TransferListener {
     private final Config config;
     private final EventLoop loop;
     private final DiskPool disk;
-    private final PartialCopyCleaner leftOvers;
+    private final PartialCopyCleaner cleaner;
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private volatile @Nullable TransferSnapshot snapshot;
     private volatile @Nullable TransferSnapshot snapshotAtEnd;
@@ -88,7 +88,7 @@ final class TransferNode implements TransferListener {
         this.directory = Files.createDirectories(root.resolve(name));
         Section bulk = Section.at(config, "banyan.bulk");
         this.hot = new HotBudget(BulkSettings.from(bulk).hotBytes());
-        this.leftOvers = new PartialCopyCleaner(BulkSettings.from(bulk).resumeKeep(), InstantSource.system());
+        this.cleaner = new PartialCopyCleaner(BulkSettings.from(bulk).resumeKeep(), InstantSource.system());
         this.disk = new DiskPool(DiskPoolSettings.from(bulk.section("disk")), name);
         this.links = LinkService.start(new LinkService.Wiring(
                 LinkSettings.from(Section.at(config, "banyan.link")),
@@ -112,7 +112,7 @@ final class TransferNode implements TransferListener {
                 id,
                 path.getFileName().toString(),
                 source.sizeBytes(),
-                source.traits(),
+                source.metadata(),
                 chunkBytes,
                 1,
                 RecipientSet.ALL,
@@ -290,7 +290,7 @@ final class TransferNode implements TransferListener {
                 links.pacer(links.nextLoop(), 0),
                 allocator,
                 opener,
-                leftOvers,
+                cleaner,
                 DirectoryStore.NONE,
                 this);
     }

@@ -110,7 +110,7 @@ class ActivationsTest {
             store.close();
             StoredVersion version = new Versions(member.resolve("app"), FileOpener.SYSTEM).get(1);
             assertThat(Integrity.damage(version, FileOpener.SYSTEM)).isEmpty();
-            ids.add(version.about().content());
+            ids.add(version.metadata().content());
             ids.add(ContentId.of(version, FileOpener.SYSTEM));
         }
         assertThat(ids).containsOnly(ids.get(0));
@@ -172,7 +172,7 @@ class ActivationsTest {
 
         IncomingFile again = Destination.of(in, passage.header, receiver(), FileOpener.SYSTEM)
                 .open(true);
-        assertThat(again.standing()).isPresent();
+        assertThat(again.existing()).isPresent();
         again.discard();
         Files.writeString(current(), "edited");
         assertThatThrownBy(() -> Destination.of(in, passage.header, receiver(), FileOpener.SYSTEM)
@@ -283,7 +283,7 @@ class ActivationsTest {
         List<StoredVersion> all = versions.all();
         int current = history().currentNumber();
         for (StoredVersion version : all) {
-            VersionMetadata about = version.about();
+            VersionMetadata about = version.metadata();
             Files.writeString(version.directory().resolve("about"), """
                     {"format":1,"version":"%s","transfer":"%s","source":"source","contentBytes":%d,"entries":2,\
                     "keepVersions":1,"withOwners":false,"before":"%s"}""".formatted(

@@ -56,7 +56,7 @@ public final class SampleTree {
         }
         // Last, since each new name changes the time of its directory, and closed directories take none.
         for (int at = tree.directories.size() - 1; at >= 0; at--) {
-            tree.traits(tree.directories.get(at), 0700);
+            tree.metadata(tree.directories.get(at), 0700);
         }
         return root;
     }
@@ -77,7 +77,7 @@ public final class SampleTree {
         } else {
             write(path, kind);
             files.add(path);
-            traits(path, 0400);
+            metadata(path, 0400);
         }
     }
 
@@ -109,7 +109,7 @@ public final class SampleTree {
         }
     }
 
-    private void traits(Path path, int atLeast) throws IOException {
+    private void metadata(Path path, int atLeast) throws IOException {
         Files.setLastModifiedTime(path, time());
         Files.setAttribute(path, "unix:mode", random.nextInt(01000) | atLeast | (random.nextInt(9) == 0 ? 01000 : 0));
     }

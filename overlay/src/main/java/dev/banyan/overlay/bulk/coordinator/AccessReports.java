@@ -30,14 +30,14 @@ final class AccessReports {
      * A transfer has moved bytes for a while. Its first window says nothing, since it began in it, nor does what it moves under a limit
      * of its own.
      */
-    void measured(TransferRecord share, AccessRate window, long nowNanos) {
-        boolean first = !share.begun;
-        share.begun = true;
-        if (first || share.limit.bitsPerSecond() > 0) {
+    void measured(TransferRecord transfer, AccessRate window, long nowNanos) {
+        boolean first = !transfer.begun;
+        transfer.begun = true;
+        if (first || transfer.limit.bitsPerSecond() > 0) {
             return;
         }
-        share.measured = window;
-        share.measuredNanos = nowNanos;
+        transfer.measured = window;
+        transfer.measuredNanos = nowNanos;
         double down = 0;
         double up = 0;
         for (TransferRecord other : transfers.all()) {

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a member that keeps content which another one begins to fetch. All members are asked, and the first that has it gives it to the
- * group instead: what was fetched until then is the beginning of everybody's copy.
+ * Finds a member that has cached the content which another member starts to download. All members are queried, and the first that has it
+ * becomes the source instead. Recipients keep the bytes that were downloaded until then.
  */
 final class CacheLookup {
     /** How long the way to a keeper is remembered, and others that keep the same are not listened to. */
@@ -25,7 +25,7 @@ final class CacheLookup {
 
     private final Neighbourhood neighbourhood;
     private final Consumer<CoordinatorEffect> effects;
-    private final TreeMap<String, Keeper> keepers = new TreeMap<>();
+    private final TreeMap<String, Keeper> cacheLookup = new TreeMap<>();
 
     CacheLookup(Neighbourhood neighbourhood, Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
@@ -45,25 +45,25 @@ final class CacheLookup {
      * @return whether it is the first, and this node is to decide
      */
     boolean found(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
-        keepers.values().removeIf(keeper -> keeper.isPast(nowNanos));
-        if (keepers.size() >= KEYS_MAX || keepers.containsKey(message.key())) {
+        cacheLookup.values().removeIf(keeper -> keeper.isPast(nowNanos));
+        if (cacheLookup.size() >= KEYS_MAX || cacheLookup.containsKey(message.key())) {
             return false;
         }
-        keepers.put(message.key(), new Keeper(message.member(), via, nowNanos));
+        cacheLookup.put(message.key(), new Keeper(message.member(), via, nowNanos));
         neighbourhood.tellParent(message);
         return !neighbourhood.hasParent();
     }
 
     /** Whether this node has told that it keeps the content. */
     boolean isKeptHere(String key) {
-        Keeper keeper = keepers.get(key);
+        Keeper keeper = cacheLookup.get(key);
         return keeper != null && keeper.via() == null;
     }
 
     /** The child on the way to that keeper; null if it is none that this node knows. */
     @Nullable
     NodeId wayTo(String key, NodeId member) {
-        Keeper keeper = keepers.get(key);
+        Keeper keeper = cacheLookup.get(key);
         return keeper != null && keeper.member().equals(member) ? keeper.via() : null;
     }
 }

@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link TransferCoordinator} asks of its shell. Carried out in order. */
+/** An action that the shell must perform for a {@link TransferCoordinator}. Effects run in order. */
 public sealed interface CoordinatorEffect {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     void accept(Visitor visitor);

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * At the root: members that lost their way to it and are not known to have ended. Most find another way in seconds, and the files go
- * on to them meanwhile, so they stay in the roster and in plans: a plan that left them out, and the next that has them again, would
- * take everybody's links away. Who does not find a way for the patience counts as gone. Never more than the roster has.
+ * On the root: members that have lost their path to it, but are not known to have stopped. Most reattach within seconds and keep receiving
+ * meanwhile, so they stay in the roster and in plans; removing and adding them would replace everybody's links twice. A member that does not
+ * reattach before the timeout counts as gone. Bounded by the size of the roster.
  */
 final class DisconnectedMembers {
     private final long patienceNanos;

@@ -10,16 +10,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one member fetch what many want from outside the group. A member that wants content, and knows of no fetch of it that brings
- * something, claims it. The claim goes up the tree, whose root grants it to one member; that member announces the content, and the others
- * take it from the group. Each member passes on the first claim for a key alone, so that the root is not flooded.
+ * Chooses the one member that downloads content for the group. A member that needs content and knows no progressing download sends a
+ * claim up the tree. The root grants a lease to one claimant, which announces the content; the others receive it from the group. Each member
+ * forwards only the first claim for a key, so that the root is not flooded.
  *
- * <p>A fetch that is not whole and of which nothing is heard for {@link #STALL} is over: the next one that claims gets the grant, and goes
- * on from what it has. A member that has lost its parent decides for those below it. It waits a little first, and so does a new root:
- * members that fetch say so again meanwhile.
+ * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets it and resumes from its own
+ * partial copy. A member that has lost its parent decides for its subtree. It waits briefly first, as does a new root, so that running
+ * downloads can report again.
  *
- * <p>On busy machines a tree falls apart for seconds, and news of a fetch does not get through. A second fetch would end the first one and add
- * to the load. So a member waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
+ * <p>On busy machines the tree can fall apart for seconds and block progress reports. A second download would end the first and add to the
+ * load. A member therefore waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
  */
 final class FetchLeases {
     /**
@@ -83,12 +83,12 @@ final class FetchLeases {
     private final Planning planning;
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
-    private final CacheLookup keepers;
+    private final CacheLookup cacheLookup;
     /** How long a member without a parent waits for a way back, if most of the group is not below it. */
     private final long cutOffNanos;
 
     private final TreeMap<String, Want> wants = new TreeMap<>();
-    private final TreeMap<String, Claim> claims = new TreeMap<>();
+    private final TreeMap<String, Claim> leases = new TreeMap<>();
     private final TreeMap<String, Fetch> fetches = new TreeMap<>();
     /** Since when this node has no parent; never while it has one. */
     private long topSinceNanos = TreeProtocol.NEVER;
@@ -107,7 +107,7 @@ final class FetchLeases {
         this.planning = planning;
         this.roster = roster;
         this.effects = effects;
-        this.keepers = new CacheLookup(neighbourhood, effects);
+        this.cacheLookup = new CacheLookup(neighbourhood, effects);
         this.cutOffNanos = settings.lostPatience().toNanos();
     }
 
@@ -157,7 +157,7 @@ final class FetchLeases {
             topSinceNanos = nowNanos;
         }
         wants.forEach((key, want) -> update(key, want, nowNanos));
-        claims.values().removeIf(claim -> isStale(claim, nowNanos));
+        leases.values().removeIf(claim -> isStale(claim, nowNanos));
         fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
     }
 
@@ -235,15 +235,15 @@ final class FetchLeases {
 
     /** @param via the child that tells it; null for a claim of this node */
     void claimed(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
-        Claim first = claims.get(claim.key());
+        Claim first = leases.get(claim.key());
         boolean isRepeated = first != null && first.member().equals(claim.member());
         boolean isStale = first == null || isStale(first, nowNanos);
-        boolean isFull = first == null && claims.size() >= KEYS_MAX;
+        boolean isFull = first == null && leases.size() >= KEYS_MAX;
         if (isFull || (!isRepeated && !isStale)) {
             return;
         }
         long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
-        claims.put(claim.key(), new Claim(claim.member(), via, since, nowNanos));
+        leases.put(claim.key(), new Claim(claim.member(), via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.tellParent(claim);
         } else if (mayDecide(nowNanos - topSinceNanos)) {
@@ -289,19 +289,19 @@ final class FetchLeases {
         last = Math.max(last, offer == null ? 0 : grantOf(offer));
         tellGranted(key, new Fetch(claim.member(), last + 1, false, nowNanos), nowNanos);
         if (offer == null && !claim.preloads()) {
-            keepers.seek(key, null);
+            cacheLookup.seek(key, null);
         }
     }
 
     /** Somebody begins to fetch content that this node may keep. */
     void sought(TransferMessage.ContentSought message, NodeId askedBy) {
-        keepers.seek(message.key(), askedBy);
+        cacheLookup.seek(message.key(), askedBy);
     }
 
     /** A member has cached content that another one is downloading. {@code via} is the reporting child, or null for this node. */
     void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
         Fetch fetch = fetches.get(message.key());
-        boolean decides = keepers.found(message, via, nowNanos);
+        boolean decides = cacheLookup.found(message, via, nowNanos);
         if (decides && fetch != null && !fetch.whole() && !fetch.member().equals(message.member())) {
             tellGranted(message.key(), new Fetch(message.member(), fetch.grant() + 1, false, nowNanos), nowNanos);
         }
@@ -334,14 +334,14 @@ final class FetchLeases {
                 want.grant = message.grant();
                 want.heardNanos = nowNanos;
             }
-            if (isNews || (want == null && keepers.isKeptHere(message.key()))) {
+            if (isNews || (want == null && cacheLookup.isKeptHere(message.key()))) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(message.key(), message.grant()));
             }
             return;
         }
-        Claim claim = claims.get(message.key());
+        Claim claim = leases.get(message.key());
         NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
-        NodeId way = claimed != null ? claimed : keepers.wayTo(message.key(), message.member());
+        NodeId way = claimed != null ? claimed : cacheLookup.wayTo(message.key(), message.member());
         if (way != null) {
             neighbourhood.tell(way, message);
         }

@@ -5,10 +5,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * How this node leaves the group: it stays until the sources know how their transfers ended here, or the time for that is over. What it has
- * to say of members goes on at once meanwhile.
- */
+/** Delays this node's departure until the sources know its results, or a timeout expires. Meanwhile it forwards results without delay. */
 final class GracefulLeave {
     private final KnownTransfers transfers;
     private final long timeoutNanos;
@@ -39,8 +36,8 @@ final class GracefulLeave {
             return;
         }
         List<TransferId> unanswered = transfers.all().stream()
-                .filter(share -> share.results.awaitsAnswer())
-                .map(share -> share.header.id())
+                .filter(transfer -> transfer.results.awaitsAnswer())
+                .map(transfer -> transfer.header.id())
                 .toList();
         if (unanswered.isEmpty() || nowNanos >= untilNanos) {
             untilNanos = TreeProtocol.NEVER;

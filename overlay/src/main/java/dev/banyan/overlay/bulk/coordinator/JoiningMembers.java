@@ -9,10 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * At the root: members of the group that are still on their way to its tree. While there are some, a file that all others have is not
- * known to be with everybody.
- */
+/** On the root: members of the group that have not attached to its tree yet. While there are any, a transfer is not known to be complete. */
 final class JoiningMembers {
     /** How long a new root waits. Members that lost their parent with the old root need a third of a second in most cases. */
     private static final Duration AFTER_CHANGE_OF_ROOT = Duration.ofSeconds(2);

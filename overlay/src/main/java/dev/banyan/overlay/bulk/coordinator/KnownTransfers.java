@@ -27,7 +27,7 @@ final class KnownTransfers {
 
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
-    private final TreeMap<TransferId, TransferRecord> shares = new TreeMap<>();
+    private final TreeMap<TransferId, TransferRecord> active = new TreeMap<>();
     private final LinkedHashMap<TransferId, Past> ended = new LinkedHashMap<>();
     private final TreeSet<TransferId> changed = new TreeSet<>();
 
@@ -43,18 +43,18 @@ final class KnownTransfers {
     /** Null if this node takes no part in it, or no more. */
     @Nullable
     TransferRecord get(TransferId id) {
-        return shares.get(id);
+        return active.get(id);
     }
 
     Collection<TransferRecord> all() {
-        return Collections.unmodifiableCollection(shares.values());
+        return Collections.unmodifiableCollection(active.values());
     }
 
     /** A later transfer of a file of that name by the same source; null if there is none. */
     @Nullable
     TransferRecord newerThan(TransferHeader header) {
-        return shares.values().stream()
-                .filter(share -> share.header.supersedes(header))
+        return active.values().stream()
+                .filter(transfer -> transfer.header.supersedes(header))
                 .findFirst()
                 .orElse(null);
     }
@@ -63,10 +63,11 @@ final class KnownTransfers {
     @Nullable
     TransferRecord fetched(String key) {
         TransferRecord newest = null;
-        for (TransferRecord share : shares.values()) {
-            boolean isOfKey = share.header.kind().cacheKey().filter(key::equals).isPresent();
-            if (isOfKey && (newest == null || share.header.supersedes(newest.header))) {
-                newest = share;
+        for (TransferRecord transfer : active.values()) {
+            boolean isOfKey =
+                    transfer.header.kind().cacheKey().filter(key::equals).isPresent();
+            if (isOfKey && (newest == null || transfer.header.supersedes(newest.header))) {
+                newest = transfer;
             }
         }
         return newest;
@@ -83,8 +84,8 @@ final class KnownTransfers {
     /** The number of transfers that count against a quota. */
     int count(Quota quota) {
         int count = 0;
-        for (TransferRecord share : shares.values()) {
-            count += quotaOf(share.header).equals(quota) ? 1 : 0;
+        for (TransferRecord transfer : active.values()) {
+            count += quotaOf(transfer.header).equals(quota) ? 1 : 0;
         }
         return count;
     }
@@ -100,9 +101,9 @@ final class KnownTransfers {
 
     TransferRecord add(TransferHeader header, TransferLimit limit) {
         TransferId id = header.id();
-        TransferRecord share = new TransferRecord(neighbourhood, header, limit, settings, () -> changed.add(id));
-        shares.put(id, share);
-        return share;
+        TransferRecord transfer = new TransferRecord(neighbourhood, header, limit, settings, () -> changed.add(id));
+        active.put(id, transfer);
+        return transfer;
     }
 
     /** The last word of a transfer that is over; null if there was none. */
@@ -119,7 +120,7 @@ final class KnownTransfers {
         if (ended.size() > settings.endedMax()) {
             ended.remove(ended.keySet().iterator().next());
         }
-        return shares.remove(word.id());
+        return active.remove(word.id());
     }
 
     /** It is not over after all. */
@@ -129,9 +130,9 @@ final class KnownTransfers {
 
     /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
     Optional<TransferOutcome> outcome(TransferId id) {
-        TransferRecord share = shares.get(id);
-        if (share != null) {
-            return share.isSource ? Optional.of(share.results.outcome()) : Optional.empty();
+        TransferRecord transfer = active.get(id);
+        if (transfer != null) {
+            return transfer.isSource ? Optional.of(transfer.results.outcome()) : Optional.empty();
         }
         Past past = ended.get(id);
         return past == null ? Optional.empty() : past.outcome();

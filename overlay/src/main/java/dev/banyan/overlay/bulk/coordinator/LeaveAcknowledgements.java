@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Members that leave, of one transfer that has ended for them. Such a member says LEFT beside its last result and stays until it hears that
- * back, since the roster's word that it left might be at the source before its result is. The source says it back, and each node on the way
- * passes that to whom it has the farewell from. One for each name, so never more than there are results.
+ * Acknowledges the final results of leaving members, for one transfer. Such a member sends LEFT with its last result and waits for the
+ * echo, because the root's report of its departure could otherwise reach the source first. The source echoes it, and each node on the path
+ * forwards the echo to the neighbour that it came from. One entry for each name, so bounded by the number of results.
  */
 final class LeaveAcknowledgements {
     /**

@@ -51,7 +51,7 @@ final class Lifecycle {
             return;
         }
         Optional<TransferRecord> later = transfers.all().stream()
-                .filter(share -> share.header.obsoletes(header) || header.isOvertakenBy(share.header))
+                .filter(transfer -> transfer.header.obsoletes(header) || header.isOvertakenBy(transfer.header))
                 .findFirst();
         if (later.isPresent()) {
             refuse(header.id(), supersededBy(later.get().header));
@@ -88,13 +88,13 @@ final class Lifecycle {
         }
         // When the quota is exhausted, any offer may go, because those in front may all still be running.
         int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
-        for (TransferRecord share : List.copyOf(transfers.all())) {
-            if (!transfers.quotaOf(share.header).equals(quota)) {
+        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+            if (!transfers.quotaOf(transfer.header).equals(quota)) {
                 continue;
             }
-            if (front > 0 && transfers.count(quota) > offersMax && share.isOnlyOnOffer()) {
+            if (front > 0 && transfers.count(quota) > offersMax && transfer.isOnlyOnOffer()) {
                 withdraw(
-                        share,
+                        transfer,
                         "no longer offered to late members: more than " + offersMax + " transfers are active (half of "
                                 + quota.name() + ")");
             }
@@ -108,16 +108,16 @@ final class Lifecycle {
      */
     void withdrawFor(TransferHeader newer) {
 
-        for (TransferRecord share : List.copyOf(transfers.all())) {
-            TransferHeader header = share.header;
+        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+            TransferHeader header = transfer.header;
             boolean competes = header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
-            if (competes && share.isOnlyOnOffer()) {
+            if (competes && transfer.isOnlyOnOffer()) {
                 withdraw(
-                        share,
+                        transfer,
                         "superseded by a newer " + newer.fileName() + " from "
                                 + newer.source().name());
-            } else if (share.isSource && newer.obsoletes(header)) {
-                withdraw(share, supersededBy(newer));
+            } else if (transfer.isSource && newer.obsoletes(header)) {
+                withdraw(transfer, supersededBy(newer));
             }
         }
     }
@@ -128,8 +128,8 @@ final class Lifecycle {
     }
 
     /** A source that only seemed gone may still revive what the root withdraws. */
-    private void withdraw(TransferRecord share, String reason) {
-        end(new TransferMessage.Ended(share.header.id(), reason, !share.isSource), null);
+    private void withdraw(TransferRecord transfer, String reason) {
+        end(new TransferMessage.Ended(transfer.header.id(), reason, !transfer.isSource), null);
     }
 
     /**
@@ -145,73 +145,75 @@ final class Lifecycle {
             Optional<InlineContent> content,
             Optional<String> trace,
             long nowNanos) {
-        TransferRecord share = transfers.add(header, limit);
-        share.trace = trace;
-        if (share.takesPart) {
+        TransferRecord transfer = transfers.add(header, limit);
+        transfer.trace = trace;
+        if (transfer.takesPart) {
             effects.accept(new CoordinatorEffect.Start(header, learntFrom, content, trace));
         }
-        if (share.takesPart && limit.bitsPerSecond() > 0) {
+        if (transfer.takesPart && limit.bitsPerSecond() > 0) {
             effects.accept(new CoordinatorEffect.Limited(header.id(), limit.bitsPerSecond()));
         }
         Optional<InlineContent> told = content.filter(c -> inline.take(nowNanos, c.length()));
         for (NodeId peer : neighbourhood.peers()) {
             boolean has = learntFrom.isPresent() && learntFrom.get().equals(peer);
-            share.announce(peer, has ? Optional.empty() : told);
+            transfer.announce(peer, has ? Optional.empty() : told);
         }
         access.tellOwn(nowNanos);
-        roster.begun(share);
-        return share;
+        roster.begun(transfer);
+        return transfer;
     }
 
     /** A client of this node wants fetched content: takes part from now on. */
-    void take(TransferRecord share) {
-        share.take();
-        NodeId learntFrom = share.towardsSource().orElse(share.header.source());
-        effects.accept(
-                new CoordinatorEffect.Start(share.header, Optional.of(learntFrom), Optional.empty(), share.trace));
-        if (share.limit.bitsPerSecond() > 0) {
-            effects.accept(new CoordinatorEffect.Limited(share.header.id(), share.limit.bitsPerSecond()));
+    void take(TransferRecord transfer) {
+        transfer.take();
+        NodeId learntFrom = transfer.towardsSource().orElse(transfer.header.source());
+        effects.accept(new CoordinatorEffect.Start(
+                transfer.header, Optional.of(learntFrom), Optional.empty(), transfer.trace));
+        if (transfer.limit.bitsPerSecond() > 0) {
+            effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), transfer.limit.bitsPerSecond()));
         }
-        joined(share, List.of(neighbourhood.self));
+        joined(transfer, List.of(neighbourhood.self));
     }
 
     /** Members have asked for fetched content: the root is to know of those that are news. */
-    void joined(TransferRecord share, List<NodeId> takers) {
-        List<NodeId> news = takers.stream()
-                .filter(taker -> share.joined.size() < settings.membersMax() && share.joined.add(taker))
+    void joined(TransferRecord transfer, List<NodeId> recipients) {
+        List<NodeId> news = recipients.stream()
+                .filter(recipient -> transfer.joined.size() < settings.membersMax() && transfer.joined.add(recipient))
                 .toList();
         if (!news.isEmpty()) {
-            roster.joined(share, news);
-            neighbourhood.tellParent(new TransferMessage.TakersJoined(share.header.id(), news));
+            roster.joined(transfer, news);
+            neighbourhood.tellParent(new TransferMessage.RecipientsJoined(transfer.header.id(), news));
         }
     }
 
     /** This node has no room for fetched content any more: others take it from each other. */
-    void release(TransferRecord share) {
-        if (share.isSource) {
-            withdraw(share, "evicted from the cache of its source");
-        } else if (share.takesPart) {
-            share.release();
-            effects.accept(new CoordinatorEffect.End(share.header.id(), "evicted from the cache of this node", false));
-            left(share, List.of(neighbourhood.self));
+    void release(TransferRecord transfer) {
+        if (transfer.isSource) {
+            withdraw(transfer, "evicted from the cache of its source");
+        } else if (transfer.takesPart) {
+            transfer.release();
+            effects.accept(
+                    new CoordinatorEffect.End(transfer.header.id(), "evicted from the cache of this node", false));
+            left(transfer, List.of(neighbourhood.self));
         }
     }
 
     /** Members do not keep fetched content any more. */
-    void left(TransferRecord share, List<NodeId> takers) {
-        List<NodeId> news = takers.stream().filter(share.joined::remove).toList();
+    void left(TransferRecord transfer, List<NodeId> recipients) {
+        List<NodeId> news = recipients.stream().filter(transfer.joined::remove).toList();
         if (!news.isEmpty()) {
-            share.schedule.rosterChanged();
-            neighbourhood.tellParent(new TransferMessage.TakersLeft(share.header.id(), news));
+            transfer.schedule.rosterChanged();
+            neighbourhood.tellParent(new TransferMessage.RecipientsLeft(transfer.header.id(), news));
         }
     }
 
     /** A parent is told of all that have asked. */
-    void tellJoined(TransferRecord share, NodeId parent) {
-        List<NodeId> all = List.copyOf(share.joined);
+    void tellJoined(TransferRecord transfer, NodeId parent) {
+        List<NodeId> all = List.copyOf(transfer.joined);
         for (int from = 0; from < all.size(); from += settings.resultsPerMessage()) {
             int end = Math.min(all.size(), from + settings.resultsPerMessage());
-            neighbourhood.tell(parent, new TransferMessage.TakersJoined(share.header.id(), all.subList(from, end)));
+            neighbourhood.tell(
+                    parent, new TransferMessage.RecipientsJoined(transfer.header.id(), all.subList(from, end)));
         }
     }
 
@@ -220,33 +222,33 @@ final class Lifecycle {
      * that stays for the new transfer. Every member does so when it hears of the new one, so nothing is passed on.
      */
     void endSuperseded(TransferHeader header) {
-        for (TransferRecord share : List.copyOf(transfers.all())) {
-            if (header.supersedes(share.header)) {
+        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+            if (header.supersedes(transfer.header)) {
                 String reason = header.isOpen()
                         ? "another member took over the download"
                         : "superseded by a newer " + header.fileName();
-                transfers.end(new TransferMessage.Ended(share.header.id(), reason, false));
+                transfers.end(new TransferMessage.Ended(transfer.header.id(), reason, false));
                 // Copies are named after the size too.
-                boolean isTaken = header.isOpen() || (!share.isSource && header.involves(neighbourhood.self));
-                boolean goesOn = isTaken && header.fileKey().equals(share.header.fileKey());
-                ended(share, reason, goesOn, Optional.empty());
+                boolean isTaken = header.isOpen() || (!transfer.isSource && header.involves(neighbourhood.self));
+                boolean goesOn = isTaken && header.fileKey().equals(transfer.header.fileKey());
+                ended(transfer, reason, goesOn, Optional.empty());
             }
         }
     }
 
     /** A newer limit is in force from now on. */
-    void limit(TransferRecord share, TransferLimit limit, @Nullable NodeId saidBy) {
-        share.limit = limit;
-        if (share.takesPart) {
-            effects.accept(new CoordinatorEffect.Limited(share.header.id(), limit.bitsPerSecond()));
+    void limit(TransferRecord transfer, TransferLimit limit, @Nullable NodeId saidBy) {
+        transfer.limit = limit;
+        if (transfer.takesPart) {
+            effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), limit.bitsPerSecond()));
         }
-        neighbourhood.passOn(new TransferMessage.Limit(share.header.id(), limit), saidBy);
+        neighbourhood.passOn(new TransferMessage.Limit(transfer.header.id(), limit), saidBy);
     }
 
     /** The source has heard nothing of members for long: the root says what became of them. */
-    void missed(TransferRecord share, List<NodeId> members) {
-        if (!roster.missed(share, members)) {
-            neighbourhood.tellParent(new TransferMessage.Missed(share.header.id(), members));
+    void missed(TransferRecord transfer, List<NodeId> members) {
+        if (!roster.missed(transfer, members)) {
+            neighbourhood.tellParent(new TransferMessage.Missed(transfer.header.id(), members));
         }
     }
 
@@ -256,16 +258,16 @@ final class Lifecycle {
         if (before != null && (!before.sourceGone() || word.sourceGone())) {
             return;
         }
-        TransferRecord share = transfers.end(word);
-        if (share != null) {
-            ended(share, word.reason(), word.sourceGone(), word.cause());
+        TransferRecord transfer = transfers.end(word);
+        if (transfer != null) {
+            ended(transfer, word.reason(), word.sourceGone(), word.cause());
         }
         neighbourhood.passOn(word, saidBy);
     }
 
-    private void ended(TransferRecord share, String reason, boolean mayReturn, Optional<String> cause) {
-        if (share.takesPart) {
-            effects.accept(new CoordinatorEffect.End(share.header.id(), reason, mayReturn, cause));
+    private void ended(TransferRecord transfer, String reason, boolean mayReturn, Optional<String> cause) {
+        if (transfer.takesPart) {
+            effects.accept(new CoordinatorEffect.End(transfer.header.id(), reason, mayReturn, cause));
         }
     }
 

@@ -310,8 +310,8 @@ final class MemberResults {
         return news;
     }
 
-    /** @param takers who is to get the file */
-    TransferOutcome outcome(TransferId id, RecipientSet takers, boolean complete, Optional<String> sourceFailure) {
+    /** The outcome as known so far. */
+    TransferOutcome outcome(TransferId id, RecipientSet recipients, boolean complete, Optional<String> sourceFailure) {
         List<NodeId> verified = new ArrayList<>();
         List<ResultEntry> unverified = new ArrayList<>();
         SortedMap<String, HookRun> hooks = new TreeMap<>();
@@ -326,7 +326,7 @@ final class MemberResults {
                 unverified.add(entry);
             }
         });
-        List<String> absent = takers.names().stream()
+        List<String> absent = recipients.names().stream()
                 .filter(name -> rosterCovered && !members.containsKey(name))
                 .toList();
         return new TransferOutcome(

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the group as its root knows them, and what all transfers hear of them from there: who is to get the file, who will
- * not, and whether the source is still in the group. Only the root has one.
+ * The root's roster, as transfers use it: which members are recipients, which of them have gone, and whether the source is still in the
+ * group. Empty on every other member.
  */
 final class MemberTracker {
     private final RosterMember here;
@@ -60,26 +60,26 @@ final class MemberTracker {
 
     /** Those of {@link #members} that are to get the file, and its source. */
     @Nullable
-    SortedMap<NodeId, RosterMember> takersOf(TransferRecord share) {
+    SortedMap<NodeId, RosterMember> recipientsOf(TransferRecord transfer) {
         SortedMap<NodeId, RosterMember> all = members();
-        if (all == null || share.header.isForAll()) {
+        if (all == null || transfer.header.isForAll()) {
             return all;
         }
-        NavigableMap<NodeId, RosterMember> takers = new TreeMap<>(all);
-        takers.keySet().removeIf(member -> !share.involves(member));
-        return takers;
+        NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
+        recipients.keySet().removeIf(member -> !transfer.involves(member));
+        return recipients;
     }
 
     /** Members have asked for fetched content. */
-    void joined(TransferRecord share, List<NodeId> takers) {
+    void joined(TransferRecord transfer, List<NodeId> recipients) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
-            work.forEach(takers, member -> {
+            work.forEach(recipients, member -> {
                 if (all.containsKey(member)) {
-                    tell(share, member, new MemberState.Waiting());
+                    tell(transfer, member, new MemberState.Waiting());
                 }
             });
-            work.then(share.schedule::rosterChanged);
+            work.then(transfer.schedule::rosterChanged);
         }
     }
 
@@ -111,7 +111,7 @@ final class MemberTracker {
         }
         work.forEach(attached, member -> take(member, all));
         if (known == null) {
-            transfers.all().forEach(share -> missOthersThan(all, share));
+            transfers.all().forEach(transfer -> missOthersThan(all, transfer));
         }
         work.then(() -> {
             whole = true;
@@ -132,8 +132,8 @@ final class MemberTracker {
     }
 
     /** Nobody else would say what became of those that the root before has lost. */
-    private void missOthersThan(NavigableMap<NodeId, RosterMember> all, TransferRecord share) {
-        work.forEach(() -> share.results.open().iterator(), member -> {
+    private void missOthersThan(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
+        work.forEach(() -> transfer.results.open().iterator(), member -> {
             if (!all.containsKey(member)) {
                 lost.lost(member, nowNanos);
             }
@@ -146,14 +146,14 @@ final class MemberTracker {
      *
      * @return whether this node is the one to know: the root
      */
-    boolean missed(TransferRecord share, List<NodeId> silent) {
+    boolean missed(TransferRecord transfer, List<NodeId> silent) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return false;
         }
         work.forEach(silent, member -> {
             if (!all.containsKey(member)) {
-                tell(share, member, new MemberState.Waiting());
+                tell(transfer, member, new MemberState.Waiting());
                 lost.missed(member, nowNanos);
             }
         });
@@ -192,7 +192,7 @@ final class MemberTracker {
         }
         work.go(1 + transfers.all().size()); // the roster, and the results of each transfer
         if (whole && arrivals.nextWakeNanos() <= nowNanos) {
-            transfers.all().forEach(share -> cover(share, all));
+            transfers.all().forEach(transfer -> cover(transfer, all));
             arrivals.looked(nowNanos);
         }
     }
@@ -207,7 +207,7 @@ final class MemberTracker {
         arrivals.group(group);
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null && whole) {
-            work.then(() -> transfers.all().forEach(share -> cover(share, all)));
+            work.then(() -> transfers.all().forEach(transfer -> cover(transfer, all)));
         }
     }
 
@@ -215,31 +215,31 @@ final class MemberTracker {
         lost.remove(member);
         all.remove(member);
         tell(member, state);
-        for (TransferRecord share : transfers.all()) {
-            if (share.header.source().equals(member)) {
-                share.sourceLeft(nowNanos);
+        for (TransferRecord transfer : transfers.all()) {
+            if (transfer.header.source().equals(member)) {
+                transfer.sourceLeft(nowNanos);
             }
         }
     }
 
     /** The roster's word of a member, in all transfers. */
     private void tell(NodeId member, MemberState state) {
-        transfers.all().forEach(share -> tell(share, member, state));
+        transfers.all().forEach(transfer -> tell(transfer, member, state));
     }
 
     /** A member that went before a transfer began does not count among its members. */
-    private void tell(TransferRecord share, NodeId member, MemberState state) {
-        boolean isMember = !state.isFinal() || share.results.knows(member);
-        if (isMember && share.involves(member)) {
-            share.results.merge(new ResultEntry(member, 0, state), nowNanos);
+    private void tell(TransferRecord transfer, NodeId member, MemberState state) {
+        boolean isMember = !state.isFinal() || transfer.results.knows(member);
+        if (isMember && transfer.involves(member)) {
+            transfer.results.merge(new ResultEntry(member, 0, state), nowNanos);
         }
     }
 
     private void changed(NavigableMap<NodeId, RosterMember> all) {
         snapshot = null;
-        for (TransferRecord share : transfers.all()) {
-            share.schedule.rosterChanged();
-            cover(share, all);
+        for (TransferRecord transfer : transfers.all()) {
+            transfer.schedule.rosterChanged();
+            cover(transfer, all);
         }
     }
 
@@ -247,11 +247,11 @@ final class MemberTracker {
      * All members are among the results now, and it is known whether the source is one. A file must not end because those who lack it are
      * not in the tree yet: a group that forms has several roots for a moment, and a new root has to be found by the members of the old one.
      */
-    private void cover(TransferRecord share, NavigableMap<NodeId, RosterMember> all) {
-        if (!arrivals.areAwaited(share.header.id(), all.keySet(), nowNanos)) {
-            share.results.coverRoster();
+    private void cover(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
+        if (!arrivals.areAwaited(transfer.header.id(), all.keySet(), nowNanos)) {
+            transfer.results.coverRoster();
         }
-        share.noteSource(all.containsKey(share.header.source()), nowNanos);
+        transfer.noteSource(all.containsKey(transfer.header.source()), nowNanos);
     }
 
     /** Another node is the root. */
@@ -262,15 +262,15 @@ final class MemberTracker {
         work.clear();
         lost.clear();
         arrivals.clear();
-        transfers.all().forEach(share -> share.noteSource(true, nowNanos));
+        transfers.all().forEach(transfer -> transfer.noteSource(true, nowNanos));
     }
 
     /** A transfer has begun. */
-    void begun(TransferRecord share) {
+    void begun(TransferRecord transfer) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
-            work.forEach(all.keySet(), member -> tell(share, member, new MemberState.Waiting()));
-            work.then(() -> cover(share, all));
+            work.forEach(all.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
+            work.then(() -> cover(transfer, all));
         }
     }
 
@@ -295,7 +295,7 @@ final class MemberTracker {
                     .filter(peer -> waitsAnew)
                     .ifPresent(peer -> all.computeIfPresent(peer, (node, known) -> known.waitedFor(nowNanos)));
             snapshot = null;
-            transfers.all().forEach(share -> share.schedule.ratesChanged());
+            transfers.all().forEach(transfer -> transfer.schedule.ratesChanged());
         }
     }
 }

@@ -13,7 +13,7 @@ final class NeighbourMessages {
     private final Lifecycle lifecycle;
     private final Planning planning;
     private final AccessReports access;
-    private final FetchLeases claims;
+    private final FetchLeases leases;
 
     NeighbourMessages(
             Neighbourhood neighbourhood,
@@ -21,13 +21,13 @@ final class NeighbourMessages {
             Lifecycle lifecycle,
             Planning planning,
             AccessReports access,
-            FetchLeases claims) {
+            FetchLeases leases) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.lifecycle = lifecycle;
         this.planning = planning;
         this.access = access;
-        this.claims = claims;
+        this.leases = leases;
     }
 
     /** Nothing is believed of who is no neighbour. */
@@ -70,11 +70,11 @@ final class NeighbourMessages {
                 lifecycle.refuse(id, "announced by " + from + wrong.get());
                 return;
             }
-            TransferRecord share = transfers.get(id);
-            boolean wasKnown = share != null;
-            if (share == null) {
+            TransferRecord transfer = transfers.get(id);
+            boolean wasKnown = transfer != null;
+            if (transfer == null) {
                 lifecycle.withdrawFor(message.header());
-                share = lifecycle.begin(
+                transfer = lifecycle.begin(
                         message.header(),
                         Optional.of(from),
                         message.limit(),
@@ -82,11 +82,11 @@ final class NeighbourMessages {
                         message.trace(),
                         nowNanos);
             } else {
-                heardLimit(share, message.limit());
+                heardLimit(transfer, message.limit());
             }
-            share.announcedBy(from, role, message);
+            transfer.announcedBy(from, role, message);
             if (wasKnown && message.content().isPresent()) {
-                share.contentCameLate(from);
+                transfer.contentCameLate(from);
             }
         }
 
@@ -96,9 +96,11 @@ final class NeighbourMessages {
             if (content.isPresent() && content.get().length() != header.fileBytes()) {
                 return Optional.of(" with " + content.get().length() + " of " + header.fileBytes() + " bytes");
             }
-            TransferRecord share = transfers.get(header.id());
-            if (share != null) {
-                return share.header.agreesWith(header) ? Optional.empty() : Optional.of(" with a conflicting header");
+            TransferRecord transfer = transfers.get(header.id());
+            if (transfer != null) {
+                return transfer.header.agreesWith(header)
+                        ? Optional.empty()
+                        : Optional.of(" with a conflicting header");
             }
             Optional<String> noRoom = transfers.noRoom(header);
             if (noRoom.isPresent()) {
@@ -111,21 +113,21 @@ final class NeighbourMessages {
 
         @Override
         public void limit(TransferMessage.Limit message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null) {
-                heardLimit(share, message.limit());
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                heardLimit(transfer, message.limit());
             }
         }
 
-        private void heardLimit(TransferRecord share, TransferLimit limit) {
-            if (!limit.isNewerThan(share.limit)) {
+        private void heardLimit(TransferRecord transfer, TransferLimit limit) {
+            if (!limit.isNewerThan(transfer.limit)) {
                 return;
             }
-            if (share.isSource) {
+            if (transfer.isSource) {
                 lifecycle.refuse(
-                        share.header.id(), from + " sent a rate limit that this node, the source, did not set");
+                        transfer.header.id(), from + " sent a rate limit that this node, the source, did not set");
             } else {
-                lifecycle.limit(share, limit, from);
+                lifecycle.limit(transfer, limit, from);
             }
         }
 
@@ -138,92 +140,92 @@ final class NeighbourMessages {
 
         @Override
         public void missed(TransferMessage.Missed message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null && role == LinkRole.CHILD) {
-                lifecycle.missed(share, message.members());
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                lifecycle.missed(transfer, message.members());
             }
         }
 
         @Override
         public void plan(TransferMessage.Plan message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null) {
-                planning.received(share, from, message)
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                planning.received(transfer, from, message)
                         .ifPresent(reason -> lifecycle.refuse(message.id(), from + " sent an invalid plan: " + reason));
             }
         }
 
         @Override
         public void ended(TransferMessage.Ended message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null && knowsBetter(share, message)) {
-                share.announce(from);
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && knowsBetter(transfer, message)) {
+                transfer.announce(from);
             } else {
                 lifecycle.end(message, from);
             }
         }
 
         @Override
-        public void takersJoined(TransferMessage.TakersJoined message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null && role == LinkRole.CHILD && share.header.isOpen()) {
-                lifecycle.joined(share, message.members());
+        public void recipientsJoined(TransferMessage.RecipientsJoined message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD && transfer.header.isOpen()) {
+                lifecycle.joined(transfer, message.members());
             }
         }
 
         @Override
-        public void takersLeft(TransferMessage.TakersLeft message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null && role == LinkRole.CHILD) {
-                lifecycle.left(share, message.members());
+        public void recipientsLeft(TransferMessage.RecipientsLeft message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                lifecycle.left(transfer, message.members());
             }
         }
 
         @Override
         public void claimFetch(TransferMessage.ClaimFetch message) {
             if (role == LinkRole.CHILD) {
-                claims.claimed(message, from, nowNanos);
+                leases.claimed(message, from, nowNanos);
             }
         }
 
         @Override
         public void fetchGranted(TransferMessage.FetchGranted message) {
             if (role == LinkRole.PARENT) {
-                claims.granted(message, nowNanos);
+                leases.granted(message, nowNanos);
             }
         }
 
         @Override
         public void fetchProgressed(TransferMessage.FetchProgressed message) {
             if (role == LinkRole.CHILD) {
-                claims.progressed(message, nowNanos);
+                leases.progressed(message, nowNanos);
             }
         }
 
         @Override
         public void contentSought(TransferMessage.ContentSought message) {
-            claims.sought(message, from);
+            leases.sought(message, from);
         }
 
         @Override
         public void contentKept(TransferMessage.ContentKept message) {
             if (role == LinkRole.CHILD) {
-                claims.kept(message, from, nowNanos);
+                leases.kept(message, from, nowNanos);
             }
         }
 
         /** Whether it is not over: this node is the source, or has another way to one that only seems gone. */
-        private boolean knowsBetter(TransferRecord share, TransferMessage.Ended message) {
+        private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
             boolean otherWay =
-                    share.towardsSource().filter(way -> !way.equals(from)).isPresent();
-            return share.isSource || (message.sourceGone() && otherWay);
+                    transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
+            return transfer.isSource || (message.sourceGone() && otherWay);
         }
 
         @Override
         public void results(TransferMessage.Results message) {
-            TransferRecord share = transfers.get(message.id());
-            if (share != null) {
-                share.heard(from, message, nowNanos);
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                transfer.heard(from, message, nowNanos);
             }
         }
     }

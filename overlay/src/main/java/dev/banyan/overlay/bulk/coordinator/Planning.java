@@ -37,66 +37,66 @@ final class Planning {
     }
 
     /** Tells neighbours what they lack of the plan. At the root: looks whether another one is needed if that is due. */
-    void update(TransferRecord share, long nowNanos) {
-        tellParts(share);
-        if (!share.header.isPlanned() || nowNanos < share.schedule.nextWakeNanos()) {
+    void update(TransferRecord transfer, long nowNanos) {
+        tellParts(transfer);
+        if (!transfer.header.isPlanned() || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
         }
-        SortedMap<NodeId, RosterMember> members = roster.takersOf(share);
+        SortedMap<NodeId, RosterMember> members = roster.recipientsOf(transfer);
         if (members == null) {
             return;
         }
-        StripePlan known = share.plan;
+        StripePlan known = transfer.plan;
         long epoch = known == null ? 1 : known.version().epoch() + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
-        PlanJob job = share.schedule.begin(members, version, share.limit.bitsPerSecond() > 0, nowNanos);
-        effects.accept(new CoordinatorEffect.MakePlan(share.header.id(), job));
+        PlanJob job = transfer.schedule.begin(members, version, transfer.limit.bitsPerSecond() > 0, nowNanos);
+        effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));
     }
 
     /** What {@link #update} has begun is done. A plan counts unless another node has told a newer one, or the transfer began anew. */
-    void made(TransferRecord share, PlanJob job) {
-        if (!share.schedule.made(job)) {
+    void made(TransferRecord transfer, PlanJob job) {
+        if (!transfer.schedule.made(job)) {
             return;
         }
-        StripePlan known = share.plan;
+        StripePlan known = transfer.plan;
         job.plan()
                 .filter(plan -> known == null || plan.version().compareTo(known.version()) > 0)
                 .ifPresent(plan -> {
-                    follow(share, plan);
-                    neighbourhood.peers().forEach(peer -> tell(share, peer));
+                    follow(transfer, plan);
+                    neighbourhood.peers().forEach(peer -> tell(transfer, peer));
                 });
     }
 
     /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
-    long nextWakeNanos(TransferRecord share, long nowNanos) {
-        if (!share.planUntold.isEmpty()) {
+    long nextWakeNanos(TransferRecord transfer, long nowNanos) {
+        if (!transfer.planUntold.isEmpty()) {
             return nowNanos;
         }
-        boolean plans = roster.isWhole() && share.header.isPlanned();
-        return plans ? Math.max(nowNanos, share.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+        boolean plans = roster.isWhole() && transfer.header.isPlanned();
+        return plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
     }
 
     /** Tells a tree neighbour the plan in force, if there is one, from the next {@link #update} on. */
-    void tell(TransferRecord share, NodeId peer) {
-        if (share.plan != null) {
-            share.planUntold.put(peer, 0);
+    void tell(TransferRecord transfer, NodeId peer) {
+        if (transfer.plan != null) {
+            transfer.planUntold.put(peer, 0);
         }
     }
 
     /** One part in each turn: a large plan at once would hold up the event loop. */
-    private void tellParts(TransferRecord share) {
-        StripePlan plan = share.plan;
-        if (plan == null || share.planUntold.isEmpty()) {
+    private void tellParts(TransferRecord transfer) {
+        StripePlan plan = transfer.plan;
+        if (plan == null || transfer.planUntold.isEmpty()) {
             return;
         }
         TreeMap<Integer, TransferMessage.Plan> parts = new TreeMap<>();
-        for (Map.Entry<NodeId, Integer> untold : share.planUntold.entrySet()) {
+        for (Map.Entry<NodeId, Integer> untold : transfer.planUntold.entrySet()) {
             TransferMessage.Plan part =
-                    parts.computeIfAbsent(untold.getValue(), first -> part(share.header.id(), plan, first));
+                    parts.computeIfAbsent(untold.getValue(), first -> part(transfer.header.id(), plan, first));
             neighbourhood.tell(untold.getKey(), part);
             untold.setValue(part.first() + part.seats().size());
         }
-        share.planUntold.values().removeIf(first -> first == plan.seats().size());
+        transfer.planUntold.values().removeIf(first -> first == plan.seats().size());
     }
 
     private TransferMessage.Plan part(TransferId id, StripePlan plan, int first) {
@@ -116,28 +116,28 @@ final class Planning {
      *
      * @return what is wrong with it; empty if nothing is, also when it is old
      */
-    Optional<String> received(TransferRecord share, NodeId from, TransferMessage.Plan message) {
+    Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message) {
         Optional<String> wrong = wrong(message);
         if (wrong.isPresent()) {
             return wrong;
         }
         StripePlan.Version version = new StripePlan.Version(message.epoch(), message.root());
-        StripePlan known = share.plan;
+        StripePlan known = transfer.plan;
         if (known != null && version.compareTo(known.version()) <= 0) {
             return Optional.empty();
         }
-        PlanParts parts = share.arriving;
+        PlanParts parts = transfer.arriving;
         if (parts == null || version.compareTo(parts.version) > 0) {
             parts = new PlanParts(version, message.seatCount());
-            share.arriving = parts;
+            transfer.arriving = parts;
         }
         if (!version.equals(parts.version) || !parts.take(message.first(), message.seatCount(), message.seats())) {
             return Optional.empty();
         }
         neighbourhood.passOn(message, from);
         if (parts.isComplete()) {
-            share.arriving = null;
-            follow(share, parts.plan());
+            transfer.arriving = null;
+            follow(transfer, parts.plan());
         }
         return Optional.empty();
     }
@@ -171,95 +171,95 @@ final class Planning {
     }
 
     /** A bulk link has opened: who was lost may be found again. */
-    void reached(TransferRecord share, NodeId peer) {
-        if (share.lostUpstreams.remove(peer)) {
-            aimAnew(share);
+    void reached(TransferRecord transfer, NodeId peer) {
+        if (transfer.lostUpstreams.remove(peer)) {
+            aimAnew(transfer);
         }
     }
 
     /** A peer cannot be reached: if it was to bring a stripe, somebody else is. */
-    void lost(TransferRecord share, NodeId peer) {
-        if (share.upstreams.contains(Optional.of(peer)) && share.lostUpstreams.add(peer)) {
-            aimAnew(share);
+    void lost(TransferRecord transfer, NodeId peer) {
+        if (transfer.upstreams.contains(Optional.of(peer)) && transfer.lostUpstreams.add(peer)) {
+            aimAnew(transfer);
         }
     }
 
     /** A peer sent what was wrong: as {@link #lost}, but for good. */
-    void avoid(TransferRecord share, NodeId peer) {
-        if (share.avoidedUpstreams.add(peer)) {
-            aimAnew(share);
+    void avoid(TransferRecord transfer, NodeId peer) {
+        if (transfer.avoidedUpstreams.add(peer)) {
+            aimAnew(transfer);
         }
     }
 
     /** This node has the file after all, by the plan that it has passed on until now. */
-    void taken(TransferRecord share) {
-        if (share.plan != null) {
-            follow(share, share.plan);
+    void taken(TransferRecord transfer) {
+        if (transfer.plan != null) {
+            follow(transfer, transfer.plan);
         }
     }
 
-    private void aimAnew(TransferRecord share) {
-        StripePlan plan = share.plan;
-        if (plan == null || share.isSource) {
+    private void aimAnew(TransferRecord transfer) {
+        StripePlan plan = transfer.plan;
+        if (plan == null || transfer.isSource) {
             return;
         }
-        List<Optional<NodeId>> before = share.upstreams;
-        aim(share, plan);
-        if (!share.upstreams.equals(before)) {
-            effects.accept(new CoordinatorEffect.Planned(share.header.id(), share.upstreams));
+        List<Optional<NodeId>> before = transfer.upstreams;
+        aim(transfer, plan);
+        if (!transfer.upstreams.equals(before)) {
+            effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), transfer.upstreams));
         }
     }
 
-    private void follow(TransferRecord share, StripePlan plan) {
-        share.plan = plan;
-        share.planUntold.replaceAll((peer, first) -> 0);
-        share.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
-        aim(share, plan);
-        if (!share.upstreams.isEmpty()) {
-            effects.accept(new CoordinatorEffect.Planned(share.header.id(), share.upstreams));
+    private void follow(TransferRecord transfer, StripePlan plan) {
+        transfer.plan = plan;
+        transfer.planUntold.replaceAll((peer, first) -> 0);
+        transfer.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
+        aim(transfer, plan);
+        if (!transfer.upstreams.isEmpty()) {
+            effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), transfer.upstreams));
         }
     }
 
     /** Links that are wanted are dialled from now on, others that were wanted before are closed. */
-    private void aim(TransferRecord share, StripePlan plan) {
-        List<NodeId> before = List.copyOf(share.plannedParents.keySet());
-        share.plannedParents.clear();
-        if (share.isSource || !share.takesPart) {
+    private void aim(TransferRecord transfer, StripePlan plan) {
+        List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
+        transfer.plannedParents.clear();
+        if (transfer.isSource || !transfer.takesPart) {
             return;
         }
         Optional<Integer> seat = plan.seatOf(neighbourhood.self);
-        TreeSet<NodeId> without = new TreeSet<>(share.lostUpstreams);
-        without.addAll(share.avoidedUpstreams);
-        share.upstreams = seat.map(own -> plan.parentsOf(own, without))
+        TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
+        without.addAll(transfer.avoidedUpstreams);
+        transfer.upstreams = seat.map(own -> plan.parentsOf(own, without))
                 .orElseGet(() -> plan.parentsOf(neighbourhood.self, without));
         seat.ifPresent(own -> {
             for (int parent : plan.seats().get(own).parents()) {
                 if (parent != StripePlan.NO_PARENT && isDialledFrom(plan, own, parent)) {
                     // Who sent what was wrong may still take from this node what it is to take.
-                    boolean avoided = share.avoidedUpstreams.contains(
+                    boolean avoided = transfer.avoidedUpstreams.contains(
                             plan.seats().get(parent).node());
                     if (!avoided || plan.isParent(own, parent)) {
-                        dial(share, plan, parent);
+                        dial(transfer, plan, parent);
                     }
                 }
             }
         });
-        for (Optional<NodeId> upstream : share.upstreams) {
+        for (Optional<NodeId> upstream : transfer.upstreams) {
             upstream.flatMap(plan::seatOf)
                     .filter(backup -> seat.map(own -> !plan.isParent(backup, own) && !plan.isParent(own, backup))
                             .orElse(true))
-                    .ifPresent(backup -> dial(share, plan, backup));
+                    .ifPresent(backup -> dial(transfer, plan, backup));
         }
         for (NodeId peer : before) {
-            if (share.forget(peer)) {
-                effects.accept(new CoordinatorEffect.CloseBulkLinks(share.header.id(), peer));
+            if (transfer.forget(peer)) {
+                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
             }
         }
     }
 
-    private static void dial(TransferRecord share, StripePlan plan, int seat) {
+    private static void dial(TransferRecord transfer, StripePlan plan, int seat) {
         StripePlan.Seat of = plan.seats().get(seat);
-        share.plannedParents.put(of.node(), of.dataAddress());
+        transfer.plannedParents.put(of.node(), of.dataAddress());
     }
 
     /** The child dials; of two that are each other's parents, in different stripes, the one that comes first. */

@@ -52,7 +52,7 @@ public final class TransferCoordinator {
     private final Planning planning;
     private final Lifecycle lifecycle;
     private final GracefulLeave leaving;
-    private final FetchLeases claims;
+    private final FetchLeases leases;
     private final NeighbourMessages messages;
     private long nowNanos;
 
@@ -66,8 +66,8 @@ public final class TransferCoordinator {
         this.planning = new Planning(neighbourhood, settings, roster, effects::add);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
-        this.claims = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
-        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, claims);
+        this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
+        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, leases);
     }
 
     // ---- what it is told: each returns what the shell must do, in order; times are monotonic and never decrease
@@ -80,11 +80,11 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
         lose(peer);
         neighbourhood.add(peer, role);
-        for (TransferRecord share : transfers.all()) {
-            share.announce(peer);
-            planning.tell(share, peer);
+        for (TransferRecord transfer : transfers.all()) {
+            transfer.announce(peer);
+            planning.tell(transfer, peer);
             if (role == LinkRole.PARENT) {
-                lifecycle.tellJoined(share, peer);
+                lifecycle.tellJoined(transfer, peer);
             }
         }
         if (role == LinkRole.PARENT) {
@@ -103,9 +103,9 @@ public final class TransferCoordinator {
         if (!neighbourhood.remove(peer)) {
             return;
         }
-        for (TransferRecord share : transfers.all()) {
-            if (share.lose(peer)) {
-                effects.add(new CoordinatorEffect.CloseBulkLinks(share.header.id(), peer));
+        for (TransferRecord transfer : transfers.all()) {
+            if (transfer.lose(peer)) {
+                effects.add(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
             }
         }
     }
@@ -118,27 +118,27 @@ public final class TransferCoordinator {
 
     /** A bulk link of the transfer to the peer is open, whoever dialled it. */
     public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
-            planning.reached(share, peer);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
+            planning.reached(transfer, peer);
         }
         return update(nowNanos);
     }
 
     /** A bulk link of the transfer to the peer is gone, or the dial to it failed or was refused. */
     public List<CoordinatorEffect> bulkLinkClosed(long nowNanos, TransferId id, NodeId peer, Closing closing) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.redial(peer)
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.redial(peer)
                     .ifPresent(redial -> redial.closed(
                             nowNanos,
                             settings.redialMin().toNanos(),
                             settings.redialMax().toNanos()));
             switch (closing) {
                 case ORDERLY -> {}
-                case LOST -> planning.lost(share, peer);
-                case PEER_AT_FAULT -> planning.avoid(share, peer);
+                case LOST -> planning.lost(transfer, peer);
+                case PEER_AT_FAULT -> planning.avoid(transfer, peer);
             }
         }
         return update(nowNanos);
@@ -146,9 +146,9 @@ public final class TransferCoordinator {
 
     /** This node needs no link to the peer any more, which it has dialled; what {@link TransferEffect.LinkDone} says. */
     public List<CoordinatorEffect> bulkLinkDone(long nowNanos, TransferId id, NodeId peer) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.redial(peer).ifPresent(Redial::done);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.redial(peer).ifPresent(Redial::done);
         }
         effects.add(new CoordinatorEffect.CloseBulkLinks(id, peer));
         return update(nowNanos);
@@ -156,28 +156,28 @@ public final class TransferCoordinator {
 
     /** This node cannot give the file and others want it from here; what {@link TransferEffect.LinksWanted} says. */
     public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.wantLinks();
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.wantLinks();
         }
         return update(nowNanos);
     }
 
     /** How far this node itself is; what {@link TransferEffect.Progressed} says. */
     public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.results.own(state);
-            share.header.kind().cacheKey().ifPresent(key -> claims.came(key, nowNanos));
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.results.own(state);
+            transfer.header.kind().cacheKey().ifPresent(key -> leases.came(key, nowNanos));
         }
         return update(nowNanos);
     }
 
     /** What this node received and sent of a transfer; what {@link TransferEffect.Measured} says. */
     public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            access.measured(share, rate, nowNanos);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            access.measured(transfer, rate, nowNanos);
         }
         return update(nowNanos);
     }
@@ -236,67 +236,67 @@ public final class TransferCoordinator {
      * @param mayFetch whether this node may be asked to fetch it
      */
     public List<CoordinatorEffect> want(long nowNanos, String key, boolean mayFetch) {
-        claims.want(key, mayFetch, nowNanos);
+        leases.want(key, mayFetch, nowNanos);
         return update(nowNanos);
     }
 
     /** As {@link #want}, of content that this node brings to other members too if it fetches it. */
     public List<CoordinatorEffect> preload(long nowNanos, String key) {
-        claims.preload(key, nowNanos);
+        leases.preload(key, nowNanos);
         return update(nowNanos);
     }
 
     /** The content is here whole, or nobody here waits for it any more. */
     public List<CoordinatorEffect> unwant(long nowNanos, String key) {
-        claims.forget(key);
+        leases.forget(key);
         return update(nowNanos);
     }
 
     /** This node keeps the content that another member begins to fetch; what {@link CoordinatorEffect.LookInStore} asks. */
     public List<CoordinatorEffect> keeps(long nowNanos, String key) {
-        claims.kept(new TransferMessage.ContentKept(key, neighbourhood.self), null, nowNanos);
+        leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self), null, nowNanos);
         return update(nowNanos);
     }
 
     /** The content is not kept here any more. */
     public List<CoordinatorEffect> release(long nowNanos, String key) {
-        TransferRecord share = transfers.fetched(key);
-        if (share != null) {
-            lifecycle.release(share);
+        TransferRecord transfer = transfers.fetched(key);
+        if (transfer != null) {
+            lifecycle.release(transfer);
         }
         return update(nowNanos);
     }
 
     /** The fetch that this node was asked for has brought something, or waits for its first byte. */
     public List<CoordinatorEffect> fetching(long nowNanos, String key) {
-        claims.came(key, nowNanos);
+        leases.came(key, nowNanos);
         return update(nowNanos);
     }
 
     /** The fetch that this node was asked for has brought all of the content, or the node has kept it. */
     public List<CoordinatorEffect> fetched(long nowNanos, String key) {
-        claims.fetched(key, nowNanos);
-        TransferRecord share = transfers.fetched(key);
-        if (share != null) {
-            share.results.grown(nowNanos);
+        leases.fetched(key, nowNanos);
+        TransferRecord transfer = transfers.fetched(key);
+        if (transfer != null) {
+            transfer.results.grown(nowNanos);
         }
         return update(nowNanos);
     }
 
     /** This node's download is about to fail because its content is not what the key says. Members learn that when the transfer ends. */
     public List<CoordinatorEffect> wrongContent(long nowNanos, TransferId id) {
-        TransferRecord share = transfers.get(id);
-        if (share != null && share.isSource) {
-            share.endCause = Optional.of(TransferEndCause.WRONG_CONTENT);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null && transfer.isSource) {
+            transfer.endCause = Optional.of(TransferEndCause.WRONG_CONTENT);
         }
         return update(nowNanos);
     }
 
     /** The source of a stream has all of it; what {@link TransferEffect.StreamEnds} says. */
     public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            share.results.grown(nowNanos);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.results.grown(nowNanos);
         }
         return update(nowNanos);
     }
@@ -307,19 +307,19 @@ public final class TransferCoordinator {
      * @param bitsPerSecond 0 for no limit
      */
     public List<CoordinatorEffect> limit(long nowNanos, TransferId id, long bitsPerSecond) {
-        TransferRecord share = transfers.get(id);
-        if (share == null || !share.isSource) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer == null || !transfer.isSource) {
             lifecycle.refuse(id, "only the source of a running transfer can limit it");
-        } else if (bitsPerSecond != share.limit.bitsPerSecond()) {
-            lifecycle.limit(share, share.limit.next(bitsPerSecond), null);
+        } else if (bitsPerSecond != transfer.limit.bitsPerSecond()) {
+            lifecycle.limit(transfer, transfer.limit.next(bitsPerSecond), null);
         }
         return update(nowNanos);
     }
 
     /** The source ends its transfer for the whole group. Answered by End or Refused. */
     public List<CoordinatorEffect> end(long nowNanos, TransferId id, String reason) {
-        TransferRecord share = transfers.get(id);
-        if (share == null || !share.isSource) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer == null || !transfer.isSource) {
             lifecycle.refuse(id, "only the source of a running transfer can cancel it");
         } else {
             lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
@@ -329,9 +329,9 @@ public final class TransferCoordinator {
 
     /** The job of {@link CoordinatorEffect.MakePlan} has run. */
     public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
-        TransferRecord share = transfers.get(id);
-        if (share != null) {
-            planning.made(share, job);
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            planning.made(transfer, job);
         }
         return update(nowNanos);
     }
@@ -352,9 +352,9 @@ public final class TransferCoordinator {
     private List<CoordinatorEffect> update(long nowNanos) {
         this.nowNanos = nowNanos;
         roster.tick(nowNanos);
-        claims.update(nowNanos);
-        for (TransferRecord share : List.copyOf(transfers.all())) {
-            update(share);
+        leases.update(nowNanos);
+        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+            update(transfer);
         }
         lifecycle.makeRoom();
         leaving.update(nowNanos);
@@ -362,32 +362,33 @@ public final class TransferCoordinator {
         return effects.take();
     }
 
-    private void update(TransferRecord share) {
-        share.results.expire(nowNanos);
+    private void update(TransferRecord transfer) {
+        transfer.results.expire(nowNanos);
         if (leaving.hasBegun()) {
-            share.results.leave();
+            transfer.results.leave();
         }
-        List<NodeId> silent = share.results.takeSilent(nowNanos);
+        List<NodeId> silent = transfer.results.takeSilent(nowNanos);
         if (!silent.isEmpty()) {
-            lifecycle.missed(share, silent);
+            lifecycle.missed(transfer, silent);
         }
-        share.endWhenKept(nowNanos);
-        Optional<TransferMessage.Ended> lastWord = share.overdue(nowNanos);
+        transfer.endWhenKept(nowNanos);
+        Optional<TransferMessage.Ended> lastWord = transfer.overdue(nowNanos);
         if (lastWord.isPresent()) {
             lifecycle.end(lastWord.get(), null);
             return;
         }
-        share.announceChange();
-        share.announceAgain(nowNanos);
-        planning.update(share, nowNanos);
-        share.dial(
+        transfer.announceChange();
+        transfer.announceAgain(nowNanos);
+        planning.update(transfer, nowNanos);
+        transfer.dial(
                 nowNanos,
-                (peer, address) -> effects.add(new CoordinatorEffect.OpenBulkLink(share.header.id(), peer, address)));
-        share.tellResults(nowNanos);
-        share.answerFarewells(nowNanos);
-        if (share.results.takeRefusal()) {
+                (peer, address) ->
+                        effects.add(new CoordinatorEffect.OpenBulkLink(transfer.header.id(), peer, address)));
+        transfer.tellResults(nowNanos);
+        transfer.answerFarewells(nowNanos);
+        if (transfer.results.takeRefusal()) {
             effects.add(new CoordinatorEffect.Refused(
-                    share.header.id(),
+                    transfer.header.id(),
                     "cannot track the results of more than " + settings.membersMax()
                             + " members (banyan.bulk.max-members)"));
         }
@@ -396,17 +397,17 @@ public final class TransferCoordinator {
     /** The latest time for the next {@link #tick}, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
-        wake = Math.min(wake, claims.nextWakeNanos(nowNanos));
-        for (TransferRecord share : transfers.all()) {
-            wake = Math.min(wake, share.nextWakeNanos(nowNanos));
-            wake = Math.min(wake, planning.nextWakeNanos(share, nowNanos));
+        wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
+        for (TransferRecord transfer : transfers.all()) {
+            wake = Math.min(wake, transfer.nextWakeNanos(nowNanos));
+            wake = Math.min(wake, planning.nextWakeNanos(transfer, nowNanos));
         }
         return wake;
     }
 
     /** A number for a fetch of the content that is higher than all that this node knows. */
     public long nextGrant(String key) {
-        return claims.lastGrant(key) + 1;
+        return leases.lastGrant(key) + 1;
     }
 
     /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
@@ -416,8 +417,8 @@ public final class TransferCoordinator {
 
     /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */
     public boolean isUnderWay() {
-        for (TransferRecord share : transfers.all()) {
-            if (share.results.isUnderWay()) {
+        for (TransferRecord transfer : transfers.all()) {
+            if (transfer.results.isUnderWay()) {
                 return true;
             }
         }

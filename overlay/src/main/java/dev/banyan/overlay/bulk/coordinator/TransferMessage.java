@@ -152,26 +152,26 @@ public sealed interface TransferMessage {
     }
 
     /** These members have asked for fetched content: goes up to the root, which plans for them from then on. */
-    record TakersJoined(TransferId id, List<NodeId> members) implements TransferMessage {
-        public TakersJoined {
+    record RecipientsJoined(TransferId id, List<NodeId> members) implements TransferMessage {
+        public RecipientsJoined {
             members = List.copyOf(members);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.takersJoined(this);
+            visitor.recipientsJoined(this);
         }
     }
 
     /** These members do not keep fetched content any more: goes up to the root, which has nobody take it from them from then on. */
-    record TakersLeft(TransferId id, List<NodeId> members) implements TransferMessage {
-        public TakersLeft {
+    record RecipientsLeft(TransferId id, List<NodeId> members) implements TransferMessage {
+        public RecipientsLeft {
             members = List.copyOf(members);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.takersLeft(this);
+            visitor.recipientsLeft(this);
         }
     }
 
@@ -240,9 +240,9 @@ public sealed interface TransferMessage {
 
         void missed(Missed message);
 
-        void takersJoined(TakersJoined message);
+        void recipientsJoined(RecipientsJoined message);
 
-        void takersLeft(TakersLeft message);
+        void recipientsLeft(RecipientsLeft message);
 
         void claimFetch(ClaimFetch message);
 

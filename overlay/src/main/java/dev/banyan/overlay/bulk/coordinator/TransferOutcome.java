@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * @param absent names of members that were to get it and are not in the group; known once the roster is covered
  * @param sourceFailure why the source itself cannot go on, if so
  * @param hooks of members that have the file and run a hook for it, by name
- * @param lackingBytes in a rehearsal: how much each member would have to get, by name
+ * @param lackingBytes in a dry run, the bytes that each member would need, by name
  */
 public record TransferOutcome(
         TransferId id,
@@ -44,7 +44,7 @@ public record TransferOutcome(
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
 
-    /** The state of every member that has one; without the bytes that a rehearsal found lacking. */
+    /** The state of every member that has one; without the byte counts of a dry run. */
     public List<ResultEntry> entries() {
         List<ResultEntry> entries = new ArrayList<>(unverified);
         for (NodeId node : verified) {

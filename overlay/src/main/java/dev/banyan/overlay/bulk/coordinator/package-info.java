@@ -1,9 +1,9 @@
 /**
- * All transfers of one group at one node, as a pure state machine: {@link dev.banyan.overlay.bulk.coordinator.TransferCoordinator}. It announces them to
- * neighbours, has them planned, gathers their results and ends them.
+ * Coordinates all transfers of one group on one node. {@link dev.banyan.overlay.bulk.coordinator.TransferCoordinator} is a pure state
+ * machine that announces transfers to tree neighbours, distributes plans and download leases, collects results and ends transfers.
  *
- * <p>Calls with the time go in, {@link dev.banyan.overlay.bulk.coordinator.CoordinatorEffect} comes out. Must not be here: chunks, sockets, files,
- * threads, clocks, actors.
+ * <p>In: calls with the current time. Out: {@link dev.banyan.overlay.bulk.coordinator.CoordinatorEffect}. Not here: chunks, sockets, files,
+ * threads, clocks and actors.
  */
 @NullMarked
 package dev.banyan.overlay.bulk.coordinator;

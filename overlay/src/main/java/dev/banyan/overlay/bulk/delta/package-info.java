@@ -1,6 +1,6 @@
 /**
- * Finds in an earlier version of a file what a new one still has, so that only the rest is fetched. Pure: bytes and checksums in, hits out. Must
- * not be here: files, digests, transfers.
+ * Finds the chunks of a new file in its previous version, so that a delta transfer sends only the rest. Pure: bytes and checksums in,
+ * matches out. Not here: files, digests and transfers.
  */
 @NullMarked
 package dev.banyan.overlay.bulk.delta;

@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.disk;
 
 import java.nio.file.Path;
 
-/** Hears of what was received before it gets its name. Blocking; a thread of the disk pool. */
+/** Is notified before received content is committed. Blocking; a thread of the disk pool. */
 @FunctionalInterface
 public interface CommitListener {
     /** Nobody hears of it. */

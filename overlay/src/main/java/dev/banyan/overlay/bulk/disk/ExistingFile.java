@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is there when a transfer begins and may be what is sent: the file that has the name already, if it has as many bytes or a stream comes, or a
- * version of the directory, which need not be the present one. It is never written.
- * Chunks that were found right in it are read from here: for good if all are, else until they have been copied into the new file.
+ * Stored content that may be identical to the incoming content: the file at the target, if its size is possible, or any stored version of
+ * a directory. It is never written. Chunks that match are read from here: permanently if all match, otherwise until they have been copied
+ * into the new file.
  *
  * <p>Blocking; any thread.
  */
@@ -161,14 +161,14 @@ public final class ExistingFile {
     }
 
     /**
-     * All of it is what was sent: it stays, with these traits, and is on disk.
+     * Keeps the file, which is identical to the incoming one: applies the metadata and syncs it.
      *
      * @throws StoreException if somebody has changed, renamed or removed the file since it was opened
      */
-    void keep(FileMetadata traits) throws StoreException {
+    void keep(FileMetadata metadata) throws StoreException {
         lock.writeLock().lock();
         try {
-            file.keep(traits);
+            file.keep(metadata);
         } finally {
             lock.writeLock().unlock();
         }

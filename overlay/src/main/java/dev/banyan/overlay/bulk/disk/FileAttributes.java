@@ -57,13 +57,13 @@ public final class FileAttributes {
     }
 
     /** Gives them to a file. One that cannot have them is whole all the same: it is logged. */
-    static void give(Path file, FileMetadata traits, Path target) {
-        give(file, traits, target, () -> null);
+    static void give(Path file, FileMetadata metadata, Path target) {
+        give(file, metadata, target, () -> null);
     }
 
     /** As {@link #give}; the file was private until now, so where the original has no mode it gets that of any new file. */
-    static void giveNew(Path file, FileMetadata traits, Path target) {
-        give(file, traits, target, () -> permissionsOfNewFiles(file));
+    static void giveNew(Path file, FileMetadata metadata, Path target) {
+        give(file, metadata, target, () -> permissionsOfNewFiles(file));
     }
 
     /** What a file gets where its original has no mode; null if it keeps its own. */
@@ -73,16 +73,16 @@ public final class FileAttributes {
         Set<PosixFilePermission> get() throws IOException;
     }
 
-    private static void give(Path file, FileMetadata traits, Path target, OtherPermissions others) {
+    private static void give(Path file, FileMetadata metadata, Path target, OtherPermissions others) {
         try {
             PosixFileAttributeView posix = Files.getFileAttributeView(file, PosixFileAttributeView.class);
             Set<PosixFilePermission> permissions =
-                    posix == null ? null : traits.hasMode() ? permissions(traits.mode()) : others.get();
+                    posix == null ? null : metadata.hasMode() ? permissions(metadata.mode()) : others.get();
             if (posix != null && permissions != null) {
                 posix.setPermissions(permissions);
             }
-            if (traits.hasModifiedTime()) {
-                Files.setLastModifiedTime(file, FileTime.from(traits.modifiedNanos(), TimeUnit.NANOSECONDS));
+            if (metadata.hasModifiedTime()) {
+                Files.setLastModifiedTime(file, FileTime.from(metadata.modifiedNanos(), TimeUnit.NANOSECONDS));
             }
         } catch (IOException e) {
             LOG.warn("cannot set the mode and modification time of {}: {}", target, e.toString());

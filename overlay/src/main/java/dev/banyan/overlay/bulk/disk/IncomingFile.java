@@ -19,19 +19,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file while it is received: a hidden temporary file {@code .NAME.<hex>.part} in the receive directory, which
- * becomes {@code NAME} at once when it is complete. Nobody ever sees a part of {@code NAME}; a file that had this name
- * before is replaced in the same step, so a reader finds the old or the new one, never none.
+ * A file that is being received. It is written to the hidden temporary file {@code .NAME.<hex>.part} in the receive directory, and
+ * atomically renamed to {@code NAME} when complete. Readers see the previous file or the new one, never a partial or missing one.
  *
- * <p>The temporary file is locked while open; one that another transfer or node writes is not touched. One that is left over is
- * taken over: {@link #resume} goes on with what an earlier transfer of the file or an earlier life left, as the state file
- * {@code .NAME.<hex>.state} beside it says; {@link #open} empties it and keeps no state.
+ * <p>The temporary file is locked while it is open, and one that is locked by another transfer or node is left alone. {@link #resume}
+ * continues an abandoned one according to its state file, {@code .NAME.<hex>.state}; {@link #open} truncates it and keeps no state.
  *
- * <p>Where {@link #resume} finds no unfinished copy, the file that has the name already may be what is sent ({@link #standing}). If all of it
- * is right it stays as it is, and {@link #finish} removes the temporary file.
+ * <p>If {@link #resume} finds no partial copy, the file at the target may be identical to the incoming one ({@link #existing}). If so, it is
+ * kept, and {@link #finish} deletes the temporary file.
  *
- * <p>Blocking; reads and writes may run on several threads of the pool at once. {@link #finish} comes after the last
- * write has returned. {@link #discard} may come at any time and makes running calls fail.
+ * <p>Blocking; several threads of the disk pool may read and write at once. {@link #finish} must follow the last write. {@link #discard} may
+ * be called at any time, and makes running calls fail.
  */
 public final class IncomingFile implements ChunkFile {
     /** Two new files may have names that are one for the file system: the second to get its name must find the first there. */
@@ -51,7 +49,7 @@ public final class IncomingFile implements ChunkFile {
     private final FileOpener opener;
     private final @Nullable ResumeFile state;
     private final Optional<PartialCopy> earlier;
-    private final Optional<ExistingFile> standing;
+    private final Optional<ExistingFile> existing;
     /** There was a file of this very name at the beginning. */
     private final boolean replaces;
 
@@ -68,7 +66,7 @@ public final class IncomingFile implements ChunkFile {
             LockedFile part,
             @Nullable ResumeFile state,
             Optional<PartialCopy> earlier,
-            Optional<ExistingFile> standing,
+            Optional<ExistingFile> existing,
             @Nullable DirectoryCopy tree,
             FileOpener opener)
             throws IOException {
@@ -82,10 +80,10 @@ public final class IncomingFile implements ChunkFile {
         this.opener = opener;
         this.state = state;
         this.earlier = earlier;
-        this.standing = standing;
+        this.existing = existing;
         this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
         // What need not be written needs no room.
-        this.hasRoom = standing.isEmpty();
+        this.hasRoom = existing.isEmpty();
     }
 
     /**
@@ -151,36 +149,36 @@ public final class IncomingFile implements ChunkFile {
         Path directory = destination.directory;
         TransferHeader header = destination.header;
         FileOpener opener = destination.opener;
-        ResumeAttempt takeover = new ResumeAttempt(null, Optional.empty());
+        ResumeAttempt attempt = new ResumeAttempt(null, Optional.empty());
         try {
-            takeover = ResumeAttempt.of(
+            attempt = ResumeAttempt.of(
                     name.state(),
                     header,
                     opener,
                     name.wasThere() ? part.channel().size() : -1);
-            if (takeover.earlier().isEmpty()) {
+            if (attempt.earlier().isEmpty()) {
                 part.channel().truncate(0);
             }
             Path target = SafeName.resolve(directory, StoredName.of(header));
-            Optional<ExistingFile> standing =
-                    takeover.earlier().isPresent() ? Optional.empty() : destination.existing(target);
-            if (standing.isEmpty()) {
-                checkSpace(directory, header.fileName(), header.bytesMin() - takeover.claimedBytes(header));
+            Optional<ExistingFile> existing =
+                    attempt.earlier().isPresent() ? Optional.empty() : destination.existing(target);
+            if (existing.isEmpty()) {
+                checkSpace(directory, header.fileName(), header.bytesMin() - attempt.claimedBytes(header));
             }
             IncomingFile store = new IncomingFile(
                     target,
                     name.part(),
                     header.fileBytes(),
                     part,
-                    takeover.state(),
-                    takeover.earlier(),
-                    standing,
+                    attempt.state(),
+                    attempt.earlier(),
+                    existing,
                     destination
                             .unpack(
                                     target,
                                     name,
                                     part.channel(),
-                                    takeover.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
+                                    attempt.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
                             .orElse(null),
                     opener);
             // The size of piped input is only an upper bound.
@@ -189,12 +187,12 @@ public final class IncomingFile implements ChunkFile {
             return store;
         } catch (IOException e) {
             StoreException failure = destination.explain(StoreException.of("prepare", name.part(), e));
-            if (takeover.earlier().isPresent()) {
+            if (attempt.earlier().isPresent()) {
                 // Worth more than the room it takes: a later start goes on with it.
-                takeover.close();
+                attempt.close();
                 throw part.closing(failure);
             }
-            takeover.remove();
+            attempt.remove();
             try {
                 Files.deleteIfExists(name.part());
             } catch (IOException again) {
@@ -246,8 +244,8 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /** The file that has the name already, if it may be what is sent: what is to be found out. */
-    public Optional<ExistingFile> standing() {
-        return standing;
+    public Optional<ExistingFile> existing() {
+        return existing;
     }
 
     /**
@@ -319,24 +317,24 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Gives the file its traits, makes it durable and gives it its name: fsync, rename over whatever has the name, fsync of the directory.
-     * Reading goes on to work afterwards, for neighbours that still need chunks, until {@link #close}. Where the {@link #standing} file is what
-     * was sent, that gets the traits and stays instead.
+     * Commits the file: applies the metadata, syncs it, renames it over the target and syncs the directory.
+     * Reading goes on to work afterwards, for neighbours that still need chunks, until {@link #close}. Where the {@link #existing} file is what
+     * was sent, that gets the metadata and stays instead.
      *
      * @param naming hears of it before
      * @throws StoreException the file did not get its name
      */
-    public void finish(FileMetadata traits, CommitListener naming) throws StoreException {
-        finish(traits, naming, CommitGuard.ALWAYS);
+    public void finish(FileMetadata metadata, CommitListener naming) throws StoreException {
+        finish(metadata, naming, CommitGuard.ALWAYS);
     }
 
     /** As {@link #finish(FileMetadata, Naming)}, if the file is admitted. */
-    public void finish(FileMetadata traits, CommitListener naming, CommitGuard admission) throws StoreException {
+    public void finish(FileMetadata metadata, CommitListener naming, CommitGuard admission) throws StoreException {
         try {
-            if (standing.isPresent() && standing.get().isWhole()) {
+            if (existing.isPresent() && existing.get().isWhole()) {
                 admission.commit(true, () -> {
-                    naming.about(target, standing.get().path(), true);
-                    standing.get().keep(traits);
+                    naming.about(target, existing.get().path(), true);
+                    existing.get().keep(metadata);
                     syncDirectory();
                 });
                 removeTemporary();
@@ -347,7 +345,7 @@ public final class IncomingFile implements ChunkFile {
                 appear(tree, naming);
                 return;
             }
-            FileAttributes.giveNew(temporary, traits, target);
+            FileAttributes.giveNew(temporary, metadata, target);
             channel.force(true);
             received = SourceFile.received(target, channel, Files.readAttributes(temporary, BasicFileAttributes.class));
             admission.commit(false, () -> {
@@ -362,7 +360,7 @@ public final class IncomingFile implements ChunkFile {
             throw explain.apply(StoreException.of("finish", target, e));
         }
         // What was replaced takes room for as long as it is open.
-        closeStanding();
+        closeExisting();
     }
 
     private void appear(DirectoryCopy directory, CommitListener naming) throws IOException {
@@ -375,7 +373,7 @@ public final class IncomingFile implements ChunkFile {
         syncDirectory();
         Files.deleteIfExists(temporary);
         renamed = true;
-        closeStanding();
+        closeExisting();
     }
 
     private void takeName() throws IOException {
@@ -395,13 +393,13 @@ public final class IncomingFile implements ChunkFile {
      * Gives up the file: closes it and removes the temporary file and the state, if it still is one. Repeated calls do nothing.
      */
     public void discard() throws StoreException {
-        closeStanding();
+        closeExisting();
         removeTemporary();
     }
 
-    private void closeStanding() throws StoreException {
-        if (standing.isPresent()) {
-            standing.get().close();
+    private void closeExisting() throws StoreException {
+        if (existing.isPresent()) {
+            existing.get().close();
         }
     }
 
@@ -441,7 +439,7 @@ public final class IncomingFile implements ChunkFile {
     /** Closes a finished file; without {@link #finish} the temporary file stays. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        closeStanding();
+        closeExisting();
         try {
             if (state != null) {
                 state.close();

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What an earlier life of this node, or an earlier transfer, says it had of a file. The chunks are claims, to be read back and hashed.
+ * The chunks that an earlier incarnation or transfer claims to have stored. They must be read back and verified.
  *
- * @param claimed chunks said to be in the temporary file; copied
- * @param pages the digests that this very transfer had of them, by page, as they travel. Chunks of other pages can only be judged when
- *     their page has come: what an earlier transfer had may have been another content.
+ * @param claimed chunks that should be in the temporary file; copied
+ * @param pages the digest pages that this same transfer stored, by number. Chunks of other pages can be verified only when their page has
+ *     arrived, because an earlier transfer may have had other content
  */
 public record PartialCopy(BitSet claimed, SortedMap<Integer, byte[]> pages) {
     public PartialCopy {

@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes unfinished copies that nobody goes on with, and sees that nobody else reads the others, whenever a receive directory is used and was not looked at for an hour.
+ * Deletes abandoned partial copies, and makes the others unreadable for other users. Runs when a receive directory is used, at most once an
+ * hour.
  *
- * <p>Only files of our own form of name, in that directory itself, that nobody has locked and nobody wrote for
- * {@code banyan.bulk.resume-keep}. A fault is logged and fails no transfer. Blocking; any thread of the pool.
+ * <p>It deletes only files that have Banyan's temporary names, are directly in that directory, are unlocked, and have not been written for
+ * {@code banyan.bulk.resume-keep}. A failure is logged and fails no transfer. Blocking; any thread of the disk pool.
  */
 public final class PartialCopyCleaner {
     /** Keeps nothing and looks for nothing. */

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The beginning of a copy that outlives the node: its state file, and what that says is there. Whatever cannot be
- * taken up is replaced, with a line in the log that says why; a fault of the state file costs the resumption only.
+ * Opens the state file of a resumable copy and reads its claims. An unusable copy is replaced, and the reason is logged. A failure of the
+ * state file only prevents resumption.
  *
- * @param state where chunks are claimed; null when it cannot be written
- * @param earlier what there is to go on with
+ * @param state records the claims; null if it cannot be written
+ * @param earlier the partial copy to resume
  */
 record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) {
     private static final Logger LOG = LoggerFactory.getLogger(ResumeAttempt.class);

@@ -130,13 +130,13 @@ final class ResumeFile {
 
     /** Claims in chunks of this transfer what is claimed in others: each that lies in those whole. */
     private void convertClaims(TransferHeader written) throws IOException {
-        BitSet former = (BitSet) claimed.clone();
+        BitSet previous = (BitSet) claimed.clone();
         claimed.clear();
         byte[] claims = new byte[header.chunkCount()];
         for (int index = 0; index < claims.length; index++) {
             long from = header.chunkOffset(index);
             long last = from + header.chunkLength(index) - 1;
-            if (former.nextClearBit((int) (from / written.chunkBytes())) > last / written.chunkBytes()) {
+            if (previous.nextClearBit((int) (from / written.chunkBytes())) > last / written.chunkBytes()) {
                 claimed.set(index);
                 claims[index] = CLAIMED;
             }

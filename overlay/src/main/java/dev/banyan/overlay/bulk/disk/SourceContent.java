@@ -18,7 +18,7 @@ public interface SourceContent extends ChunkFile {
     long sizeBytes();
 
     /** What else is told of it, when it was opened. */
-    FileMetadata traits();
+    FileMetadata metadata();
 
     /** All of something small. */
     default byte[] readAll() throws StoreException {
@@ -56,9 +56,9 @@ public interface SourceContent extends ChunkFile {
     }
 
     /**
-     * It was received before, and is what was sent again: it stays, with these traits, and is on disk.
+     * Keeps content that was received earlier and is identical to the incoming content: applies the metadata and syncs it.
      *
      * @throws StoreException if somebody has changed, renamed or removed it since it was opened
      */
-    void keep(FileMetadata traits) throws StoreException;
+    void keep(FileMetadata metadata) throws StoreException;
 }

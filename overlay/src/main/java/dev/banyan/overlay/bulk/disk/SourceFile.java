@@ -30,14 +30,14 @@ public final class SourceFile implements SourceContent {
     private final FileChannel channel;
     private final long sizeBytes;
     private volatile FileTime modified;
-    private final FileMetadata traits;
+    private final FileMetadata metadata;
     private final @Nullable Object fileKey;
 
     private SourceFile(
             Path path,
             FileChannel channel,
             long sizeBytes,
-            FileMetadata traits,
+            FileMetadata metadata,
             FileTime modified,
             @Nullable Object fileKey) {
         this.path = path;
@@ -45,7 +45,7 @@ public final class SourceFile implements SourceContent {
         this.sizeBytes = sizeBytes;
         this.modified = modified;
         this.fileKey = fileKey;
-        this.traits = traits;
+        this.metadata = metadata;
     }
 
     /**
@@ -61,14 +61,14 @@ public final class SourceFile implements SourceContent {
             FileChannel channel = opener.open(path, Set.of(StandardOpenOption.READ));
             try {
                 BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-                FileMetadata traits = FileAttributes.of(path, attributes);
+                FileMetadata metadata = FileAttributes.of(path, attributes);
                 if (GeneratedContent.isIn(channel)) {
                     try (FileChannel generated = channel) {
-                        return nameless(path, GeneratedContent.copyOf(path, generated), traits);
+                        return nameless(path, GeneratedContent.copyOf(path, generated), metadata);
                     }
                 }
                 return new SourceFile(
-                        path, channel, channel.size(), traits, attributes.lastModifiedTime(), attributes.fileKey());
+                        path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -107,14 +107,14 @@ public final class SourceFile implements SourceContent {
     /**
      * Takes over an open file that has no name any more.
      *
-     * @param former the path it had; whatever is there now is another file
+     * @param previous the path it had; whatever is there now is another file
      */
-    public static SourceFile nameless(Path former, FileChannel channel, long sizeBytes) {
-        return new SourceFile(former, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
+    public static SourceFile nameless(Path previous, FileChannel channel, long sizeBytes) {
+        return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
 
-    private static SourceFile nameless(Path path, FileChannel content, FileMetadata traits) throws IOException {
-        return new SourceFile(path, content, content.size(), traits, FileTime.fromMillis(0), new Object());
+    private static SourceFile nameless(Path path, FileChannel content, FileMetadata metadata) throws IOException {
+        return new SourceFile(path, content, content.size(), metadata, FileTime.fromMillis(0), new Object());
     }
 
     /**
@@ -145,8 +145,8 @@ public final class SourceFile implements SourceContent {
 
     /** Its mode and modification time when it was opened. */
     @Override
-    public FileMetadata traits() {
-        return traits;
+    public FileMetadata metadata() {
+        return metadata;
     }
 
     /**
@@ -208,7 +208,7 @@ public final class SourceFile implements SourceContent {
         }
     }
 
-    /** Nobody may read meanwhile: the file gets other traits, which is no change of it. */
+    /** Applies new metadata, which does not count as a modification. No thread may read meanwhile. */
     @Override
     public void keep(FileMetadata others) throws StoreException {
         checkUnchanged();

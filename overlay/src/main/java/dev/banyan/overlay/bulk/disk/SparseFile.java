@@ -27,7 +27,7 @@ public final class SparseFile implements CopyContent {
     private final FileChannel channel;
     private volatile long sizeBytes;
     /** What was there before, which may be anything. Behind it there are only holes and what is written here. */
-    private final long formerBytes;
+    private final long previousBytes;
     /** Where the last bytes end that were written: a file that is shorter was cut by somebody else. */
     private final AtomicLong writtenBytes;
 
@@ -38,15 +38,15 @@ public final class SparseFile implements CopyContent {
     public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
         this.channel = channel;
         this.sizeBytes = sizeBytes;
-        this.formerBytes = channel.size();
-        this.writtenBytes = new AtomicLong(formerBytes);
+        this.previousBytes = channel.size();
+        this.writtenBytes = new AtomicLong(previousBytes);
     }
 
     /** The stream has so many bytes: what there was before behind them goes. */
     void endsAt(long bytes) throws IOException {
         requireUncut();
         sizeBytes = bytes;
-        if (formerBytes > bytes) {
+        if (previousBytes > bytes) {
             channel.truncate(bytes);
             writtenBytes.set(bytes);
         }
@@ -89,7 +89,7 @@ public final class SparseFile implements CopyContent {
 
     /** Older content has to be looked at: it would stay where nothing is written. */
     private boolean readsAsZeros(long position, int length) throws IOException {
-        long end = Math.min(position + length, formerBytes);
+        long end = Math.min(position + length, previousBytes);
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         long at = position;
         while (at < end) {

@@ -33,7 +33,7 @@ public final class StreamedFile implements ChunkFile {
         void failed(String reason);
     }
 
-    private final Path formerPath;
+    private final Path previousPath;
     private final FileChannel channel;
     private final int chunkBytes;
     private final MessageDigest chunk = Sha256.create();
@@ -46,11 +46,11 @@ public final class StreamedFile implements ChunkFile {
     private List<Consumer<Listener>> untold = new ArrayList<>();
 
     /**
-     * @param formerPath the path that the file had
+     * @param previousPath the path that the file had
      * @param channel open for reading and writing; closed with this
      */
-    public StreamedFile(Path formerPath, FileChannel channel, int chunkBytes) {
-        this.formerPath = formerPath;
+    public StreamedFile(Path previousPath, FileChannel channel, int chunkBytes) {
+        this.previousPath = previousPath;
         this.channel = channel;
         this.chunkBytes = chunkBytes;
     }
@@ -134,7 +134,7 @@ public final class StreamedFile implements ChunkFile {
 
     /** The same file once it is whole, where nobody has been told of it yet: this is not to be used any more. */
     public SourceFile whole() {
-        return SourceFile.nameless(formerPath, channel, sizeBytes);
+        return SourceFile.nameless(previousPath, channel, sizeBytes);
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class StreamedFile implements ChunkFile {
         try {
             Positional.read(channel, position, length, into);
         } catch (IOException e) {
-            throw StoreException.of("read", formerPath, e);
+            throw StoreException.of("read", previousPath, e);
         }
     }
 
@@ -151,7 +151,7 @@ public final class StreamedFile implements ChunkFile {
         try {
             channel.close();
         } catch (IOException e) {
-            throw StoreException.of("close", formerPath, e);
+            throw StoreException.of("close", previousPath, e);
         }
     }
 }

@@ -1,12 +1,11 @@
 /**
- * Files on disk for bulk transfers: what is received, what is sent, their digests, and the threads that do this work.
+ * Disk I/O of transfers: source files, partial copies and their resume files, digests, and the thread pool for this work.
  *
- * <p>Everything here blocks and is called on threads of the {@link dev.banyan.overlay.bulk.disk.DiskPool}, never on an
- * event loop; the pool's {@code offer} is the one exception, it never waits.
+ * <p>Everything here blocks and runs on the {@link dev.banyan.overlay.bulk.disk.DiskPool}, never on an event loop. Only the pool's
+ * {@code offer} never blocks.
  *
- * <p>Flows in: chunks as Netty buffers with their positions, paths of files to send. Flows out: chunks, digests,
- * {@link dev.banyan.overlay.bulk.disk.StoreException} with a reason a person can act on. Must not be here: sockets,
- * links, which chunk is wanted from whom, settings other than those of the pool.
+ * <p>In: chunks with their offsets, and paths of files to send. Out: chunks, digests, and {@link dev.banyan.overlay.bulk.disk.StoreException}
+ * with an actionable message. Not here: sockets, links, the choice of chunks and peers, and settings other than those of the pool.
  */
 @NullMarked
 package dev.banyan.overlay.bulk.disk;

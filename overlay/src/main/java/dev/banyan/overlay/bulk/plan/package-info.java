@@ -1,6 +1,6 @@
 /**
- * Who relays which part of a file to whom: the trees of its stripes, or the chain of few members. The root makes a plan from what it knows of all
- * members. Pure functions.
+ * Plans which member relays which part of a file to which other: one tree for each stripe, or a chain in a small group. The root computes
+ * the plan from its roster. Pure functions.
  */
 @NullMarked
 package dev.banyan.overlay.bulk.plan;

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes in what peers say; whatever breaks the rules closes their link with a reason and changes nothing else. */
+/** Handles the control frames of peers. A protocol violation closes the link with a reason, and changes nothing else. */
 final class BulkFrameHandler {
     private final TransferState state;
 

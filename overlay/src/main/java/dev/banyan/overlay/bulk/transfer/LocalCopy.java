@@ -3,7 +3,7 @@ package dev.banyan.overlay.bulk.transfer;
 import java.util.BitSet;
 import java.util.List;
 
-/** This node's copy of the file: what is found in it, comes to it and is made of it, until it is finished, lost or needed no longer. */
+/** The state of this node's copy, from recovery through storing chunks until it is committed, lost or cancelled. */
 final class LocalCopy {
     private static final int NO_LINK = -1;
 

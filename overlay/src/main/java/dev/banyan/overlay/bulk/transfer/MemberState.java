@@ -27,7 +27,7 @@ public sealed interface MemberState {
      * Final: the member has the whole file, verified and under its name.
      *
      * @param hook what became of its hook; empty if it runs none for the file. Nodes that do not know the field leave it out
-     * @param lackingBytes in a rehearsal: how much of the file it would have to get; else empty. As for the hook
+     * @param lackingBytes in a dry run, the bytes that the member would need; otherwise empty. As for the hook
      */
     record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes) implements MemberState {
         /** It runs no hook. */

@@ -4,8 +4,8 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.BitSet;
 
 /**
- * Tells neighbours what this node has verified and the shell how far it is, both gathered for {@code have-interval}. Of stripes
- * whose upstream this node is a peer is told nothing meanwhile: it gets the chunks themselves.
+ * Reports verified chunks to neighbours and progress to the shell, both batched for {@code have-interval}. A peer gets no reports for
+ * stripes whose upstream this node is, because it gets the chunks themselves.
  */
 final class ProgressNotifier {
     /** Ranges told to one peer at a time; the rest waits for the next interval. */

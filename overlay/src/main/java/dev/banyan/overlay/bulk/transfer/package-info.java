@@ -1,9 +1,9 @@
 /**
- * One file at one node, as a pure state machine: {@link dev.banyan.overlay.bulk.transfer.TransferCore}. Also the words in which all speak of a
- * file: its header, its chunks, its state at a member.
+ * One transfer on one node, as a pure state machine: {@link dev.banyan.overlay.bulk.transfer.TransferCore}. The package also defines the
+ * shared vocabulary: header, kind, frames and member states.
  *
- * <p>Calls with the time go in, {@link dev.banyan.overlay.bulk.transfer.TransferEffect} comes out. Must not be here: payload bytes (only indexes,
- * lengths and opaque handles are seen), sockets, files, digests, threads, clocks, actors.
+ * <p>In: calls with the current time. Out: {@link dev.banyan.overlay.bulk.transfer.TransferEffect}. Not here: payload (the core sees only
+ * indexes, lengths and opaque handles), sockets, files, digests, threads, clocks and actors.
  */
 @NullMarked
 package dev.banyan.overlay.bulk.transfer;

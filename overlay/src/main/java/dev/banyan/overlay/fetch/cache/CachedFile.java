@@ -82,7 +82,7 @@ public final class CachedFile implements SourceContent {
     }
 
     @Override
-    public FileMetadata traits() {
+    public FileMetadata metadata() {
         return FileMetadata.UNKNOWN;
     }
 

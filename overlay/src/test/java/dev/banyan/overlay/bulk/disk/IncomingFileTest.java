@@ -116,11 +116,11 @@ class IncomingFileTest {
         IncomingFile store = open("copy", 5);
         write(store, 0, "hello");
 
-        store.finish(source.traits(), CommitListener.UNHEARD);
+        store.finish(source.metadata(), CommitListener.UNHEARD);
         store.close();
 
         Path copy = directory.resolve("copy");
-        assertThat(source.traits()).isEqualTo(new FileMetadata(0551, 1_234_567_890_123_456_789L));
+        assertThat(source.metadata()).isEqualTo(new FileMetadata(0551, 1_234_567_890_123_456_789L));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
                 .isEqualTo("r-xr-x--x");
         assertThat(Files.getLastModifiedTime(copy)).isEqualTo(Files.getLastModifiedTime(original));
@@ -262,13 +262,13 @@ class IncomingFileTest {
     void nobodyElseCanReadAFileBeforeItIsComplete() throws IOException {
         Assumptions.assumeTrue(Files.getFileStore(directory).supportsFileAttributeView("posix"));
         Path ordinary = Files.createFile(directory.resolve("ordinary"));
-        for (FileMetadata traits : List.of(new FileMetadata(0640, 0), FileMetadata.UNKNOWN)) {
+        for (FileMetadata metadata : List.of(new FileMetadata(0640, 0), FileMetadata.UNKNOWN)) {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             assertThat(mode(directory.resolve(".a.t1.part"))).isEqualTo("rw-------");
-            store.finish(traits, CommitListener.UNHEARD);
+            store.finish(metadata, CommitListener.UNHEARD);
             store.close();
-            assertThat(mode(directory.resolve("a"))).isEqualTo(traits.hasMode() ? "rw-r-----" : mode(ordinary));
+            assertThat(mode(directory.resolve("a"))).isEqualTo(metadata.hasMode() ? "rw-r-----" : mode(ordinary));
         }
         assertThat(names()).containsExactly("a", "ordinary");
     }
@@ -443,7 +443,7 @@ class IncomingFileTest {
                 };
         IncomingFile store =
                 Destination.of(directory, header, DirectoryStore.NONE, watched).open(true);
-        assertThat(store.standing().orElseThrow().is(content)).isTrue();
+        assertThat(store.existing().orElseThrow().is(content)).isTrue();
 
         store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
         store.close();

@@ -24,7 +24,7 @@ class PartialCopyCleanerTest {
     @TempDir
     Path directory;
 
-    private final PartialCopyCleaner leftOvers = new PartialCopyCleaner(Duration.ofHours(24), () -> NOW);
+    private final PartialCopyCleaner cleaner = new PartialCopyCleaner(Duration.ofHours(24), () -> NOW);
 
     @Test
     void whatNobodyWroteForLongerIsRemoved() throws IOException {
@@ -32,7 +32,7 @@ class PartialCopyCleanerTest {
         file(STEM + ".state", 24);
         file(".lone.0123456789abcdef.state", 30);
         file(".lone.fedcba9876543210.part", 30);
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         assertThat(directory).isEmptyDirectory();
     }
 
@@ -40,7 +40,7 @@ class PartialCopyCleanerTest {
     void whatWasWrittenLatelyStaysAndSoDoesItsPair() throws IOException {
         file(STEM + ".part", 30);
         file(STEM + ".state", 23);
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         assertThat(names()).containsExactly(STEM + ".part", STEM + ".state");
     }
 
@@ -50,7 +50,7 @@ class PartialCopyCleanerTest {
         for (Path file : files) {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         }
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         assertThat(files)
                 .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                         .isEqualTo("rw-------"));
@@ -71,7 +71,7 @@ class PartialCopyCleanerTest {
         }
         Files.createDirectory(directory.resolve(STEM + ".part"));
         Path outside = Files.createSymbolicLink(directory.resolve(".link.0123456789abcdef.part"), Path.of("data"));
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         assertThat(names()).containsAll(foreign).contains(STEM + ".part");
         assertThat(Files.isSymbolicLink(outside)).isTrue();
     }
@@ -82,7 +82,7 @@ class PartialCopyCleanerTest {
         file(STEM + ".state", 30);
         try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE);
                 FileLock lock = channel.lock()) {
-            leftOvers.sweep(directory);
+            cleaner.sweep(directory);
             assertThat(lock.isValid()).isTrue();
             assertThat(names()).containsExactly(STEM + ".part", STEM + ".state");
         }
@@ -90,19 +90,19 @@ class PartialCopyCleanerTest {
 
     @Test
     void aDirectoryIsLookedAtOnce() throws IOException {
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         file(STEM + ".part", 30);
-        leftOvers.sweep(directory);
+        cleaner.sweep(directory);
         assertThat(names()).containsExactly(STEM + ".part");
     }
 
     @Test
     void aDirectoryThatIsNotThereYetIsLookedAtWhenItIs() throws IOException {
         Path later = directory.resolve("later");
-        leftOvers.sweep(later);
+        cleaner.sweep(later);
         Files.createDirectory(later);
         Files.setLastModifiedTime(Files.createFile(later.resolve(STEM + ".part")), FileTime.from(Instant.EPOCH));
-        leftOvers.sweep(later);
+        cleaner.sweep(later);
         assertThat(later).isEmptyDirectory();
     }
 
@@ -112,7 +112,7 @@ class PartialCopyCleanerTest {
         PartialCopyCleaner none = new PartialCopyCleaner(Duration.ZERO, () -> NOW);
         none.sweep(directory);
         assertThat(none.areKept()).isFalse();
-        assertThat(leftOvers.areKept()).isTrue();
+        assertThat(cleaner.areKept()).isTrue();
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -186,11 +186,11 @@ class ResumeFileTest {
         assertThat(again.earlier().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         assertThat(again.earlier().orElseThrow().pages()).as("its own").containsOnlyKeys(0);
         again.keep();
-        IncomingFile former = open(directory, HEADER);
-        assertThat(former.earlier().orElseThrow().pages())
+        IncomingFile previous = open(directory, HEADER);
+        assertThat(previous.earlier().orElseThrow().pages())
                 .as("what is left of its")
                 .containsOnlyKeys(4);
-        former.close();
+        previous.close();
         assertThat(names()).hasSize(2);
     }
 

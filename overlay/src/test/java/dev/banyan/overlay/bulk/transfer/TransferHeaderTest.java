@@ -42,7 +42,7 @@ class TransferHeaderTest {
         assertThat(some.involves(SOURCE)).isTrue();
     }
 
-    private static TransferHeader sentAs(long number, String... takers) {
+    private static TransferHeader sentAs(long number, String... recipients) {
         TransferId id = new TransferId(ID.source(), ID.incarnation(), number);
         return new TransferHeader(
                 id,
@@ -52,7 +52,7 @@ class TransferHeaderTest {
                 FileMetadata.UNKNOWN,
                 16384,
                 1,
-                new RecipientSet(List.of(takers)),
+                new RecipientSet(List.of(recipients)),
                 TransferKind.File.UNORDERED);
     }
 
