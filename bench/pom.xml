@@ -37,7 +37,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- More JVMs than processors: these tests mostly wait for nodes and processes. -->
-          <forkCount>4</forkCount>
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -145,8 +145,8 @@
             <id>default-test</id>
             <configuration>
               <excludedGroups>measured | ${banyan.excluded.tests}</excludedGroups>
-              <!-- More than elsewhere: nodes wait for each other much of the time. -->
-              <forkCount>6</forkCount>
+              <!-- More JVMs than processors: these tests mostly wait for nodes. -->
+              <forkCount>5</forkCount>
             </configuration>
           </execution>
           <execution>

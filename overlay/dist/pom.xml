@@ -71,10 +71,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- More JVMs than processors: these tests mostly wait for processes. -->
-          <forkCount>4</forkCount>
-        </configuration>
         <executions>
           <execution>
             <id>default-test</id>

@@ -103,7 +103,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- More JVMs than processors: these tests mostly wait for nodes and processes. -->
-          <forkCount>5</forkCount>
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

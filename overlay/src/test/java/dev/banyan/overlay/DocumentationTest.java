@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class DocumentationTest {
     }
 
     @Test
+    @Tag("long")
     void theProgramWithMicrometerReadsAFigure() throws IOException, InterruptedException {
         String program = javaIn(EMBED).stream()
                 .filter(code -> code.contains("OverlayMetrics"))

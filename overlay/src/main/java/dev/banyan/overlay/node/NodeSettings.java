@@ -76,9 +76,11 @@ public record NodeSettings(
     /** Reads {@code banyan}. */
     public static NodeSettings from(Section banyan) {
         Section bulk = banyan.section("bulk");
+        // First, so that an unedited template is rejected for its name.
+        String name = nodeName(banyan);
         GroupSettings group = GroupSettings.from(banyan);
         NodeSettings settings = new NodeSettings(
-                nodeName(banyan),
+                name,
                 name(banyan, "cluster"),
                 name(banyan, "group"),
                 banyan.optionalPath("state-directory"),

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster does when members are lost: those who are left go on, take in newcomers and find the lost ones again. */
+@Tag("long")
 class ClusterLossTest {
     @TempDir
     Path directory;

@@ -28,6 +28,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class ControlPlaneTest {
     }
 
     @Test
+    @Tag("long")
     void aDownedNodeComesBackWhileItsTransferGoesOn() throws Exception {
         try (Nodes nodes =
                 new Nodes(directory).startAll(NAMES, s -> noticingSoon(s).with("banyan.tree.fan-out", 1))) {

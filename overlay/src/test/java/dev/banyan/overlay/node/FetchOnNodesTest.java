@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +196,7 @@ class FetchOnNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aFetchThatFailedGoesOnWhereItWas() throws Exception {
         byte[] content = content(8_000_000);
         AtomicInteger parts = new AtomicInteger();

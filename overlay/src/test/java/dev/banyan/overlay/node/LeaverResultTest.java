@@ -15,10 +15,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who leaves in the very moment in which it has a file counts as one that has it. Each test has a chain of its own below "a". */
+@Tag("long")
 class LeaverResultTest {
     @TempDir
     static Path directory;

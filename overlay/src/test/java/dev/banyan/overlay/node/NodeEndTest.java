@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class NodeEndTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatLeavesDuringATransferCountsAsLeftAndNotAsDead() throws Exception {
         try (Nodes nodes = chainOfFour()) {
             Nodes.Party party = nodes.party("g").receiveEverywhere();
@@ -171,6 +173,7 @@ class NodeEndTest {
     }
 
     @Test
+    @Tag("long")
     void aGroupThatIsLeftDuringATransferKeepsNothingOfTheFile() throws Exception {
         try (Nodes nodes = chainOfFour()) {
             Nodes.Party party = nodes.party("g").receiveEverywhere();

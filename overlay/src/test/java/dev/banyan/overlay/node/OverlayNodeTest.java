@@ -357,7 +357,7 @@ class OverlayNodeTest {
         assertThat(group.send("f", endless, SendOptions.defaults()))
                 .failsWithin(SOON)
                 .withThrowableThat()
-                .withMessageContaining("longer than 1000000 bytes (banyan.bulk.spool.limit)");
+                .withMessageContaining("exceeds 1000000 bytes (banyan.bulk.spool.limit)");
         assertThatThrownBy(() -> group.send("../f", Source.empty(), SendOptions.defaults()))
                 .isInstanceOf(OverlayException.class)
                 .hasMessageContaining("'../f'");

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class DeathWhileReceivingTest {
     }
 
     @Test
+    @Tag("long")
     void leavesTheOldVersionOrTheNewOne() throws IOException {
         Path old = SampleTree.make(temp.resolve("old"), 2, 1);
         Path next = SampleTree.make(temp.resolve("next"), 8, 2);

@@ -142,7 +142,7 @@ class VivaldiTest {
         vivaldi.measured(id(1), ORIGIN, 10_001 * MILLI);
         assertThat(vivaldi.rejectedCount()).isEqualTo(3);
         assertThat(vivaldi.coordinate()).isEqualTo(ORIGIN);
-        assertThatThrownBy(() -> ORIGIN.rttNanos(Coordinate.origin(2, 0, 1))).hasMessageContaining("were 4 and 2");
+        assertThatThrownBy(() -> ORIGIN.rttNanos(Coordinate.origin(2, 0, 1))).hasMessageContaining("had 4 and 2");
         assertThatThrownBy(() -> Coordinate.origin(17, 0, 1)).hasMessageContaining("at most 16");
     }
 

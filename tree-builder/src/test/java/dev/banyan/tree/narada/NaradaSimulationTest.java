@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NaradaSimulationTest {
@@ -50,6 +51,7 @@ class NaradaSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aMeshOf128HasShortWaysOverFewLinks() {
         overSeeds(Math.min(2, SEEDS), seed -> {
             MeshWorld world = settled(seed, 128);

@@ -28,7 +28,7 @@ public final class Browser {
                 .findFirst();
     }
 
-    /** @param profile an empty directory */
+    /** Starts a headless browser with its profile in the given empty directory. */
     public static ChromeDriver start(Path profile) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(program("chromium").orElseThrow().toFile());

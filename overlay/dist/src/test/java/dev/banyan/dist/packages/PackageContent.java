@@ -27,6 +27,7 @@ record PackageContent(Map<String, Item> items) {
      * @param link where a symbolic link leads; empty for others
      * @param content empty for long files
      */
+    @SuppressWarnings("ArrayRecordComponent") // Items are never compared.
     record Item(int mode, String owner, String link, byte[] content) {
         String text() {
             return new String(content, StandardCharsets.UTF_8);

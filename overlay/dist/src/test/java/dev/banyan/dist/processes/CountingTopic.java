@@ -36,6 +36,7 @@ final class CountingTopic implements AutoCloseable {
     private final ScheduledExecutorService counter = Executors.newSingleThreadScheduledExecutor();
     private final WebSocket socket;
 
+    @SuppressWarnings("FutureReturnValueIgnored") // If publishing stops, assertUnbroken() times out.
     CountingTopic(NodeProcess publisher) throws IOException {
         path = "/v1/topics/count-of-" + publisher.name;
         socket = publisher.socket(path + "/publish");

@@ -444,7 +444,7 @@ class CommandsOnNodesTest {
     void whatIsPipedInBeyondTheLimitOfTheSpoolIsNotSent() {
         TestConsole sender = new TestConsole();
         assertThat(send(sender, "x".repeat(3 << 20), "-", "--name", "long")).isEqualTo(ExitCode.FAILED);
-        assertThat(sender.err()).hasLineCount(1).contains("longer than 1048576 bytes (banyan.bulk.spool.limit)");
+        assertThat(sender.err()).hasLineCount(1).contains("exceeds 1048576 bytes (banyan.bulk.spool.limit)");
         assertThat(spool()).isEmptyDirectory();
     }
 
