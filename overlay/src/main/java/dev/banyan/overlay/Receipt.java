@@ -12,8 +12,9 @@ import java.util.List;
  *     {@link Ack#SENT}
  * @param departed the members that have not been waited for since the message was published and may lack it, oldest
  *     first. Empty for {@link Ack#SENT}
- * @param rootChanged whether the tree's root changed in the meantime. Members that were lost together with the previous
- *     root are not listed in {@code departed}
+ * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a
+ *     previous root are not listed in {@code departed}. This is also {@code true} if the publisher's node had not yet
+ *     heard from the current root about this stream, as is usual for the first messages
  */
 public record Receipt(
         String topic,
