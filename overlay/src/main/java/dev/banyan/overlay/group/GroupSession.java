@@ -15,7 +15,7 @@ import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.GroupContacts;
-import dev.banyan.overlay.membership.LastingRef;
+import dev.banyan.overlay.membership.ReplaceableActorRef;
 import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
@@ -71,8 +71,8 @@ public final class GroupSession<F extends GroupFeatures> {
     private final Owner owner;
     private final GroupLoop<F> loop;
     private final BuilderCore builder;
-    private final LastingRef<TreeBuilder.Command> tree;
-    private final LastingRef<GroupCommand> streaming;
+    private final ReplaceableActorRef<TreeBuilder.Command> tree;
+    private final ReplaceableActorRef<GroupCommand> streaming;
     private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     /** Whether the session has started, or never will. */
@@ -96,8 +96,8 @@ public final class GroupSession<F extends GroupFeatures> {
         this.system = system;
         this.owner = owner;
         GroupSettings settings = host.settings();
-        this.tree = new LastingRef<>("tree builder of group " + name, settings.rebuildMail());
-        this.streaming = new LastingRef<>("streaming actor of group " + name, settings.rebuildMail());
+        this.tree = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildMail());
+        this.streaming = new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildMail());
         this.loop = new GroupLoop<>(name, host, events, wiring.features(), new FromLoop(), ended);
         RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
         this.builder = new BuilderCore(

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.topic.Addressees;
+import dev.banyan.overlay.topic.RecipientResolver;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * @param self the name of this member
  * @param members the names of all known members
  */
-record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements Addressees {
+record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements RecipientResolver {
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.group.GroupContext;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.NodeId;
@@ -25,14 +25,14 @@ import java.util.function.Supplier;
  * which are queried on demand. Any thread.
  */
 final class RoundTrips {
-    private static final String TOPIC = QuestionDesk.RESERVED + "coordinate";
+    private static final String TOPIC = QueryService.RESERVED + "coordinate";
     private static final Duration AT_MOST = Duration.ofSeconds(1);
 
     private final Questions<String, Coordinate> coordinates;
     private final Supplier<GroupContext> group;
 
     /** @param group the current session */
-    RoundTrips(QuestionDesk desk, Supplier<GroupContext> group) {
+    RoundTrips(QueryService desk, Supplier<GroupContext> group) {
         this.coordinates = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
         coordinates.answerLater(question -> askTree(Attachment::coordinate));

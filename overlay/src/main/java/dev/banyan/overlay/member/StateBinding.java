@@ -4,7 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupFeatures;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
@@ -19,23 +19,23 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 
 /** Connects a group's state tables and queries, which outlive its sessions, to the current session. Any thread. */
-final class StateBinding implements QuestionDesk.Group {
+final class StateBinding implements QueryService.Group {
     private final GroupMember member;
     private final Tables tables;
-    private final QuestionDesk questions;
+    private final QueryService questions;
 
     /** @param member is not used during construction */
     StateBinding(GroupMember member, String group, int valueBytesMax) {
         this.member = member;
         this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
-        this.questions = new QuestionDesk(valueBytesMax, this);
+        this.questions = new QueryService(valueBytesMax, this);
     }
 
     Tables tables() {
         return tables;
     }
 
-    QuestionDesk questions() {
+    QueryService questions() {
         return questions;
     }
 

@@ -8,9 +8,9 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admission.ControlGate;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
-import dev.banyan.overlay.membership.LastingRef;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.MembershipView;
+import dev.banyan.overlay.membership.ReplaceableActorRef;
 import dev.banyan.overlay.membership.core.MembershipCore;
 import dev.banyan.overlay.membership.core.MembershipEffect;
 import dev.banyan.overlay.security.NodeTls;
@@ -79,7 +79,7 @@ final class ControlPlane {
     private final NodeSettings settings;
     private final Optional<NodeTls> tls;
     private final Config config;
-    private final LastingRef<Membership.Command> watch;
+    private final ReplaceableActorRef<Membership.Command> watch;
     private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
     private final ExecutorService rebuilder;
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
@@ -92,7 +92,7 @@ final class ControlPlane {
         this.settings = settings;
         this.tls = tls;
         this.config = config;
-        this.watch = new LastingRef<>("membership", settings.group().rebuildMail());
+        this.watch = new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
         this.current = create(settings.control().port());
         this.rebuilder = Executors.newSingleThreadExecutor(task -> {
             Thread thread = new Thread(task, "banyan-" + settings.name() + "-control");

@@ -4,7 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.release.core.ReleaseClock;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class ReleaseStamps {
     private volatile boolean knowsOffers;
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
-    public ReleaseStamps(QuestionDesk desk, ToLongFunction<String> applied) {
+    public ReleaseStamps(QueryService desk, ToLongFunction<String> applied) {
         this.questions = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
         this.applied = applied;
         questions.answer(this::latest);

@@ -17,7 +17,7 @@ import dev.banyan.overlay.release.core.RollbackRefusedException;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.core.VersionSurvey;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +66,7 @@ public final class Releases {
      */
     public Releases(
             String self,
-            QuestionDesk desk,
+            QueryService desk,
             int answerBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,

@@ -8,7 +8,7 @@ import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class VersionSupply {
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
 
     public VersionSupply(
-            String self, QuestionDesk desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
+            String self, QueryService desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
         this.questions = desk.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
         this.self = self;
         this.storage = storage;

@@ -25,9 +25,9 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
     private final String topic;
     private final ValueCodec<Q> questions;
     private final ValueCodec<A> answers;
-    private final QuestionDesk desk;
+    private final QueryService desk;
 
-    TypedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers, QuestionDesk desk) {
+    TypedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers, QueryService desk) {
         this.topic = topic;
         this.questions = new ValueCodec<>(questions);
         this.answers = new ValueCodec<>(answers);
@@ -45,12 +45,12 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
         return desk.ask(topic, asked, atMost, members).thenApply(this::read);
     }
 
-    private QueryResult<A> read(QuestionDesk.Gathered gathered) {
+    private QueryResult<A> read(QueryService.Gathered gathered) {
         SortedMap<String, A> byMember = new TreeMap<>();
         List<String> without = new ArrayList<>();
         SortedMap<String, String> failures = new TreeMap<>();
         gathered.byMember().forEach((member, answer) -> {
-            answer.failure().ifPresent(reason -> failures.put(member, QuestionDesk.printable(reason)));
+            answer.failure().ifPresent(reason -> failures.put(member, QueryService.printable(reason)));
             Optional<Value> value = answer.value();
             if (value.isEmpty()) {
                 without.add(member);
@@ -85,7 +85,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
                 .toCompletableFuture());
     }
 
-    private AutoCloseable register(QuestionDesk.Answerer answerer) {
+    private AutoCloseable register(QueryService.Answerer answerer) {
         desk.answer(topic, answerer);
         return () -> desk.end(topic, answerer);
     }

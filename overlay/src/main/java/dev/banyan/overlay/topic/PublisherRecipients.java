@@ -20,12 +20,12 @@ final class PublisherRecipients {
 
     private final List<String> receivers;
     private final boolean hasSelector;
-    private final Addressees addressees;
+    private final RecipientResolver addressees;
     private final LongSupplier nanoClock;
     private volatile Resolved resolved;
 
     /** @throws OverlayException if a name, a label or the selector matches no member */
-    PublisherRecipients(List<String> receivers, Addressees addressees, LongSupplier nanoClock) {
+    PublisherRecipients(List<String> receivers, RecipientResolver addressees, LongSupplier nanoClock) {
         this.receivers = receivers;
         this.hasSelector = Selector.in(receivers).isPresent();
         this.addressees = addressees;

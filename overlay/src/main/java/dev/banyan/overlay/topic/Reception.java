@@ -44,7 +44,7 @@ final class Reception<T> {
     }
 
     private final TopicCodec<T> codec;
-    private final Addressees addressees;
+    private final RecipientResolver addressees;
     private final Predicate<OverlayException> goesOn;
     private final PartialMessages unfinished;
     private final int lostLimit;
@@ -61,7 +61,7 @@ final class Reception<T> {
     private Optional<String> failure = Optional.empty();
 
     /** @param goesOn whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
-    Reception(TopicCodec<T> codec, TopicSettings settings, Addressees addressees, Predicate<OverlayException> goesOn) {
+    Reception(TopicCodec<T> codec, TopicSettings settings, RecipientResolver addressees, Predicate<OverlayException> goesOn) {
         this.codec = codec;
         this.addressees = addressees;
         this.goesOn = goesOn;

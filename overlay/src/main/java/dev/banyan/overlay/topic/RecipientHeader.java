@@ -38,7 +38,7 @@ final class RecipientHeader {
     }
 
     /** The headers as the publisher gave them; empty if the message is for other members. */
-    static Optional<Headers> open(Headers headers, Addressees addressees) {
+    static Optional<Headers> open(Headers headers, RecipientResolver addressees) {
         Optional<String> receivers = headers.text(HEADER);
         if (receivers.isEmpty()) {
             return Optional.of(headers);

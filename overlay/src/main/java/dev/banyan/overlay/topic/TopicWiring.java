@@ -8,4 +8,4 @@ import dev.banyan.overlay.live.LiveStreams;
  * @param topic its name
  */
 record TopicWiring(
-        String topic, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, Addressees addressees) {}
+        String topic, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {}

@@ -17,18 +17,18 @@ public final class Topics {
     private final LiveStreams streams;
     private final TopicSettings settings;
     private final TopicRuntime runtime;
-    private final Addressees addressees;
+    private final RecipientResolver addressees;
 
     /**
      * @param group its name
      * @param nanoClock monotonic
      */
     public Topics(
-            String group, LiveStreams streams, TopicSettings settings, LongSupplier nanoClock, Addressees addressees) {
+            String group, LiveStreams streams, TopicSettings settings, LongSupplier nanoClock, RecipientResolver addressees) {
         this(group, streams, settings, TopicRuntime.of(nanoClock), addressees);
     }
 
-    Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, Addressees addressees) {
+    Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {
         this.group = group;
         this.streams = streams;
         this.settings = settings;

@@ -3,8 +3,8 @@ package dev.banyan.overlay.topic;
 import java.util.List;
 
 /** The member "a" with the label role=web. Publishers may name anybody. */
-final class OnlyMember implements Addressees {
-    static final Addressees A = new OnlyMember();
+final class OnlyMember implements RecipientResolver {
+    static final RecipientResolver A = new OnlyMember();
 
     @Override
     public List<String> named(List<String> namesAndLabels) {

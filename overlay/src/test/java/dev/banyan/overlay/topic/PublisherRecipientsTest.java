@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class PublisherRecipientsTest implements Addressees {
+class PublisherRecipientsTest implements RecipientResolver {
     private final SortedMap<String, Map<String, String>> labels = new TreeMap<>(
             Map.of("b", Map.of("stage", "test", "role", "web"), "c", Map.of("stage", "test", "role", "db")));
     private long nowNanos;

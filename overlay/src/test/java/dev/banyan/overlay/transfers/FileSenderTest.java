@@ -11,7 +11,7 @@ import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.release.ReleaseStamps;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.tree.config.Section;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class FileSenderTest {
                 wiring,
                 (send, content, limit) -> submitted.add(send),
                 new TwoMembers(),
-                new ReleaseStamps(new QuestionDesk(1000, null), name -> 0));
+                new ReleaseStamps(new QueryService(1000, null), name -> 0));
 
         Transfer transfer =
                 sender.send(Files.writeString(directory.resolve("file"), "content"), SendOptions.defaults());

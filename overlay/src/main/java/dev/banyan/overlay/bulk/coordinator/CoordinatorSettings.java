@@ -82,7 +82,7 @@ public record CoordinatorSettings(
                 // A quarter of what a link may have unsent.
                 bulk.bytesBetween(0, 8 * 1024 * 1024, "inline-bytes-per-second", 256 * 1024),
                 // A chain takes less time than stripes where all are alike and hops are short beside the file
-                // (docs/decisions/0010).
+                // (decision record 0010).
                 bulk.intBetween(0, 1000, "max-chain", 64),
                 bulk.duration("leave-timeout"));
     }

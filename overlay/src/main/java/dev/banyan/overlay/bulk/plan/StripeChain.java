@@ -23,7 +23,7 @@ import java.util.TreeMap;
 final class StripeChain {
     /** What a hop takes besides the time of a chunk: half a round trip, digest, queues. */
     private static final double HOP_SECONDS = 0.01;
-    /** What hops may add to the time of one copy: what stripes lose where uplinks are shared (docs/decisions/0010). */
+    /** What hops may add to the time of one copy: what stripes lose where uplinks are shared (decision record 0010). */
     private static final double HOPS_SHARE = 0.1;
     /** The root changes stripes to a chain only if that saves so many seconds. Members lose time while they dial their new parents. */
     private static final double TAKE_OVER_SECONDS = 3;

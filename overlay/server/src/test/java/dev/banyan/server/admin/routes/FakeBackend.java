@@ -20,7 +20,7 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicStats;
-import dev.banyan.overlay.state.QuestionDesk;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -186,7 +186,7 @@ final class FakeBackend implements AdminBackend {
     volatile Supplier<CompletionStage<SendReport>> preload = () -> CompletableFuture.completedFuture(SENT);
     volatile Health health = new Health(true, List.of());
 
-    private final QuestionDesk questions = new QuestionDesk(100, new Alone());
+    private final QueryService questions = new QueryService(100, new Alone());
     private long valuesWritten;
     /** What is written is there at once. */
     final Tables tables = new Tables("g", 100, this::written);
@@ -395,7 +395,7 @@ final class FakeBackend implements AdminBackend {
     }
 
     /** A group of this node alone. */
-    private final class Alone implements QuestionDesk.Group {
+    private final class Alone implements QueryService.Group {
         @Override
         public void ask(StateMessage.Asked question, Collection<String> members) {
             questions.asked(question.id(), question.topic(), question.question());

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> what the actor understands
  */
-public final class LastingRef<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(LastingRef.class);
+public final class ReplaceableActorRef<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplaceableActorRef.class);
 
     private final String name;
     private final int waitingMax;
@@ -30,7 +30,7 @@ public final class LastingRef<T> {
      * @param name for the log
      * @param waitingMax most that waits; what exceeds it is dropped and logged
      */
-    public LastingRef(String name, int waitingMax) {
+    public ReplaceableActorRef(String name, int waitingMax) {
         this.name = name;
         this.waitingMax = waitingMax;
     }

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What this node asks a group and is asked by it. Any thread. */
-public final class QuestionDesk {
+public final class QueryService {
     /** Takes what this node says to the group. */
     public interface Group {
         /**
@@ -82,7 +82,7 @@ public final class QuestionDesk {
     /** Names of questions that nodes ask each other begin so. */
     public static final String RESERVED = Tables.RESERVED;
 
-    private static final Logger LOG = LoggerFactory.getLogger(QuestionDesk.class);
+    private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
     private static final Duration LONGEST = Duration.ofHours(1);
     /** The group ends a question itself, unless a fault has ended the group. */
     private static final Duration SPARE = Duration.ofSeconds(2);
@@ -122,7 +122,7 @@ public final class QuestionDesk {
     private final Map<Long, Waiting> open = new ConcurrentHashMap<>();
 
     /** @param questionBytesMax longest question and answer */
-    public QuestionDesk(int questionBytesMax, Group group) {
+    public QueryService(int questionBytesMax, Group group) {
         this.questionBytesMax = questionBytesMax;
         this.group = group;
     }

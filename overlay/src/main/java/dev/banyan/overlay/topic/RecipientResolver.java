@@ -4,7 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import java.util.List;
 
 /** The members of a group as a publisher may name them: by name, or by a label such as {@code role=web}. Any thread. */
-public interface Addressees {
+public interface RecipientResolver {
     /**
      * Resolves names, labels and a selector to member names.
      *
