@@ -61,6 +61,7 @@ record WireHeader(
             Optional<RollbackTarget> rollbackTarget) {
         private TransferKind toKind() {
             if (format > DRY_RUN_OFFSET) {
+                // Released nodes also stamp dry runs, but no node reads that stamp, so it is not relayed.
                 return new TransferKind.DryRun(
                         manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_OFFSET)));
             }

@@ -2,11 +2,13 @@ package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.group.GroupContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,18 @@ import org.slf4j.LoggerFactory;
 final class FetchPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);
     private static final long IDLE_SECONDS = 60;
+    private static final long RETRY_MILLIS = 50;
+
+    /** One minute of retries. */
+    private static final int RETRIES_MAX = 1200;
+
+    private static final class FullException extends RejectedExecutionException {
+        private static final long serialVersionUID = 1;
+
+        FullException(String message) {
+            super(message);
+        }
+    }
 
     private final ThreadPoolExecutor threads;
 
@@ -30,11 +44,10 @@ final class FetchPool implements Executor {
                 new SynchronousQueue<>(),
                 new DefaultThreadFactory(threadName, true),
                 (task, pool) -> {
-                    throw new RejectedExecutionException(
-                            pool.isShutdown()
-                                    ? GroupContext.STOPPED
-                                    : "this node is at its limit of " + threadsMax + " concurrent " + work
-                                            + "; try again later");
+                    throw pool.isShutdown()
+                            ? new RejectedExecutionException(GroupContext.STOPPED)
+                            : new FullException("this node is at its limit of " + threadsMax + " concurrent " + work
+                                    + "; try again later");
                 });
     }
 
@@ -50,6 +63,27 @@ final class FetchPool implements Executor {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("skipping a task: {}", e.getMessage());
+        }
+    }
+
+    /** Runs the next step of work that has already begun. While the pool is full, retries without occupying a thread. */
+    static <T> CompletableFuture<T> supplyWhenFree(Supplier<T> step, Executor pool) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(result, step, pool, RETRIES_MAX);
+        return result;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // completeAsync returns its receiver.
+    private static <T> void attempt(CompletableFuture<T> result, Supplier<T> step, Executor pool, int retries) {
+        try {
+            result.completeAsync(step, pool);
+        } catch (RejectedExecutionException e) {
+            if (e instanceof FullException && retries > 0) {
+                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> attempt(result, step, pool, retries - 1));
+            } else {
+                result.completeExceptionally(e);
+            }
         }
     }
 

@@ -308,7 +308,7 @@ public final class FetchResult implements FetchedContent {
         requirePosition(position);
         return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new ContentReader(this, position)),
-                reader -> CompletableFuture.supplyAsync(() -> nextPart(reader), wiring.blocking()),
+                reader -> FetchPool.supplyWhenFree(() -> nextPart(reader), wiring.blocking()),
                 reader -> CompletableFuture.supplyAsync(
                         () -> {
                             reader.close();

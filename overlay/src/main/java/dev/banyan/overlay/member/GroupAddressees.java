@@ -12,7 +12,8 @@ import java.util.function.Supplier;
  * @param self the name of this member
  * @param members the names of all known members
  */
-record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members) implements RecipientResolver {
+record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members)
+        implements RecipientResolver {
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {

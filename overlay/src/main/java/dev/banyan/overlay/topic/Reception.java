@@ -61,7 +61,11 @@ final class Reception<T> {
     private Optional<String> failure = Optional.empty();
 
     /** @param goesOn whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
-    Reception(TopicCodec<T> codec, TopicSettings settings, RecipientResolver addressees, Predicate<OverlayException> goesOn) {
+    Reception(
+            TopicCodec<T> codec,
+            TopicSettings settings,
+            RecipientResolver addressees,
+            Predicate<OverlayException> goesOn) {
         this.codec = codec;
         this.addressees = addressees;
         this.goesOn = goesOn;

@@ -8,4 +8,8 @@ import dev.banyan.overlay.live.LiveStreams;
  * @param topic its name
  */
 record TopicWiring(
-        String topic, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {}
+        String topic,
+        LiveStreams streams,
+        TopicSettings settings,
+        TopicRuntime runtime,
+        RecipientResolver addressees) {}

@@ -24,11 +24,20 @@ public final class Topics {
      * @param nanoClock monotonic
      */
     public Topics(
-            String group, LiveStreams streams, TopicSettings settings, LongSupplier nanoClock, RecipientResolver addressees) {
+            String group,
+            LiveStreams streams,
+            TopicSettings settings,
+            LongSupplier nanoClock,
+            RecipientResolver addressees) {
         this(group, streams, settings, TopicRuntime.of(nanoClock), addressees);
     }
 
-    Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {
+    Topics(
+            String group,
+            LiveStreams streams,
+            TopicSettings settings,
+            TopicRuntime runtime,
+            RecipientResolver addressees) {
         this.group = group;
         this.streams = streams;
         this.settings = settings;

@@ -37,9 +37,22 @@ class FetchPoolTest {
     }
 
     @Test
+    void aStepOfARunningDownloadWaitsForAFreeThread() {
+        pool.execute(release::join);
+        pool.execute(release::join);
+
+        CompletableFuture<String> step = FetchPool.supplyWhenFree(() -> "part", pool);
+
+        assertThat(step).isNotDone();
+        release.complete(null);
+        assertThat(step.join()).isEqualTo("part");
+    }
+
+    @Test
     void aClosedPoolReportsThatTheNodeHasStopped() {
         pool.close();
 
         assertThatThrownBy(() -> pool.execute(() -> {})).hasMessage("this node has stopped");
+        assertThat(FetchPool.supplyWhenFree(() -> "part", pool)).isCompletedExceptionally();
     }
 }
