@@ -119,6 +119,10 @@ final class ClusterCheck {
         try (ClusterNameProbe names = new ClusterNameProbe(configured)) {
             for (String seed : seeds) {
                 String address = hostOf(seed) + ":" + port;
+                if (address.equals(settings.link().listen().advertised(port))) {
+                    // The seed runs on this machine, where that port belongs to the examined node itself.
+                    continue;
+                }
                 Optional<Outcome> failure = SeedCheck.connect(address);
                 if (failure.isEmpty()) {
                     names.otherThan(new InetSocketAddress(hostOf(seed), port), seed)
@@ -166,7 +170,8 @@ final class ClusterCheck {
                 Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
                         + "; give both nodes certificates from the same CA");
             case MUTE ->
-                Optional.of("the seed " + seed + " accepts connections but does not respond; compare the address and"
+                Optional.of("the seed " + seed + " accepts connections but does not respond; check that this is its"
+                        + " control port (banyan.control.port) and not its link port, compare the address and"
                         + " banyan.cluster ('" + settings.cluster()
                         + "' here) with what 'banyan status' shows there, and allow TCP from there to " + own);
         };

@@ -40,7 +40,8 @@ final class ErrorResponses extends AllDirectives {
         return Responses.error(
                         StatusCodes.UNAUTHORIZED,
                         "missing or invalid token; send the header 'Authorization: Bearer TOKEN' with the content of "
-                                + AdminFiles.TOKEN + " in the node's state directory")
+                                + AdminFiles.TOKEN + " in the node's state directory, or, for read-only requests,"
+                                + " of banyan.admin.read-token-file")
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
 
