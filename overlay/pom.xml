@@ -146,7 +146,7 @@
             <configuration>
               <excludedGroups>measured | ${banyan.excluded.tests}</excludedGroups>
               <!-- More JVMs than processors: these tests mostly wait for nodes. -->
-              <forkCount>5</forkCount>
+              <forkCount>4</forkCount>
             </configuration>
           </execution>
           <execution>

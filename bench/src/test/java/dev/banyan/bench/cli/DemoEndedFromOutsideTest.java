@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** In a JVM of its own, because it is told to end. By SIGTERM: whoever is started in the background may not hear SIGINT. */
+@Tag("long")
 class DemoEndedFromOutsideTest {
     private static final int SIGTERM_EXIT = 128 + 15;
 

@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the generated graph by what plain NICE forwarding does to its links, and the tree beside it. */
+@Tag("long")
 class LinkStressTest {
     private static final int ROUTERS = 10_000;
 

@@ -78,6 +78,7 @@ class PacedLinkTest {
         "400000000, 262144, 2",
         "800000000, 1048576, 1"
     })
+    @Tag("long")
     void keepsTheRateAndSharesItFairlyAndLeavesTreeLinksAlone(long bitsPerSecond, int chunkBytes, int threads) {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(chunkBytes).writeZero(chunkBytes);
@@ -166,6 +167,7 @@ class PacedLinkTest {
     }
 
     @Test
+    @Tag("long")
     void aLimitOfSomeLinksHoldsWithinThatOfTheNodeAndFollowsChanges() {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(65_536).writeZero(65_536);
@@ -212,6 +214,7 @@ class PacedLinkTest {
     }
 
     @Test
+    @Tag("long")
     void theLimitsOfTheNodeFollowChangesWhileLinksAreOpen() {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(65_536).writeZero(65_536);

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come to one cluster, in whatever order they start, and start again; none has a state directory. */
+@Tag("long")
 class ClusterStartTest {
     @TempDir
     Path directory;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node does when its cluster has downed it, and when it may not stay. */
+@Tag("long")
 class ControlPlaneTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
@@ -61,7 +62,6 @@ class ControlPlaneTest {
     }
 
     @Test
-    @Tag("long")
     void aDownedNodeComesBackWhileItsTransferGoesOn() throws Exception {
         try (Nodes nodes =
                 new Nodes(directory).startAll(NAMES, s -> noticingSoon(s).with("banyan.tree.fan-out", 1))) {

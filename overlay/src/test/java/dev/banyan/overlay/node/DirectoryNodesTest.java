@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ class DirectoryNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aSmallDirectoryComesWithItsAnnouncementAndOneThatIsThereAlreadyIsNotSentAgain() throws Exception {
         Nodes.Party party = party("again").receiveEverywhere();
         Path small = Files.createDirectories(directory.resolve("again").resolve("small"));
@@ -178,6 +180,7 @@ class DirectoryNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatJoinsAfterARollbackGetsTheVersionFromAnother() throws Exception {
         Nodes.Party party = nodes.party("joiner", "a", "b").receiveEverywhere();
         Path good = build("joiner-good", 1);

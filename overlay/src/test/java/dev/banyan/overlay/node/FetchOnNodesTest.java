@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a server has reaches real nodes of one group, from each other. */
+@Tag("long")
 class FetchOnNodesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -196,7 +197,6 @@ class FetchOnNodesTest {
     }
 
     @Test
-    @Tag("long")
     void aFetchThatFailedGoesOnWhereItWas() throws Exception {
         byte[] content = content(8_000_000);
         AtomicInteger parts = new AtomicInteger();

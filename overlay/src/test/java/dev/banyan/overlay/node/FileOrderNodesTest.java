@@ -20,10 +20,12 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes apply each transfer of a file once, and the later of two wins. The hook of "c" fails for a file named "removed". */
+@Tag("long")
 class FileOrderNodesTest {
     @TempDir
     static Path directory;

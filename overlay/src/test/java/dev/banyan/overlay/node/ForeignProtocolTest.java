@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.OverlayEvent;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real nodes in one group, of which one builds its tree by another protocol. */
+@Tag("long")
 class ForeignProtocolTest {
     @TempDir
     Path directory;

@@ -28,10 +28,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A fault of the program ends a group at one node: the node joins it again by itself. */
+@Tag("long")
 class GroupFaultTest {
     private static final int FILE_BYTES = 6_000_000;
     private static final String INTERRUPTED = "which rejoins automatically; try again";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How nodes end: by a crash, of which nobody is told, or gracefully. */
+@Tag("long")
 class NodeEndTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
@@ -147,7 +148,6 @@ class NodeEndTest {
     }
 
     @Test
-    @Tag("long")
     void aMemberThatLeavesDuringATransferCountsAsLeftAndNotAsDead() throws Exception {
         try (Nodes nodes = chainOfFour()) {
             Nodes.Party party = nodes.party("g").receiveEverywhere();
@@ -173,7 +173,6 @@ class NodeEndTest {
     }
 
     @Test
-    @Tag("long")
     void aGroupThatIsLeftDuringATransferKeepsNothingOfTheFile() throws Exception {
         try (Nodes nodes = chainOfFour()) {
             Nodes.Party party = nodes.party("g").receiveEverywhere();

@@ -21,10 +21,12 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node meets one that speaks protocol 3, which has no common version with it. Only what the older one says first is played here. */
+@Tag("long")
 class OlderNodeTest {
     private static final String CHECK = "pekko.cluster.configuration-compatibility-check.checkers.banyan";
 

@@ -33,6 +33,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,7 @@ class OverlayNodeTest {
 
     @ParameterizedTest
     @CsvSource({"a, 1000000, 0, 0", "b, 0, 1000000, 0", "a, 0, 0, 1000000"})
+    @Tag("long")
     void aLimitOfANodeHoldsForWhatIsUnderWayUntilItIsTakenAway(String node, long up, long down, long source)
             throws Exception {
         Nodes.Party party = nodes.party("limits-" + node + up, "a", "b").receiveEverywhere();
@@ -214,6 +216,7 @@ class OverlayNodeTest {
     }
 
     @Test
+    @Tag("long")
     void aLimitBoundsWhatEachNodeSendsUntilItIsLifted() throws Exception {
         Nodes.Party party = nodes.party("limited", "a", "b", "c").receiveEverywhere();
         String last = party.chain().get(2);

@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class SharedStateTest {
     }
 
     @Test
+    @Tag("long")
     void bothSidesOfAHealedPartitionKnowWhatTheOtherWroteMeanwhile(TestReporter reporter) throws Exception {
         try (Partition network = new Partition(Math.max(4, MEASURED));
                 Nodes nodes = new Nodes(directory)) {

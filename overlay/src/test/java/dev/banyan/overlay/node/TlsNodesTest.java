@@ -172,6 +172,7 @@ class TlsNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatHasNoCertificatesLearnsThatItsClusterHasThem() throws Exception {
         TestAuthority authority = new TestAuthority(directory, "ours");
         try (Nodes nodes = new Nodes(directory)) {

@@ -31,6 +31,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -134,6 +135,7 @@ class TopicNodesTest {
     }
 
     @Test
+    @Tag("long")
     void theDeathOfARelayLosesNothingAndRepeatsNothing() {
         try (Nodes nodes = new Nodes(directory)
                 .startAll(

@@ -49,8 +49,7 @@ public final class AeronPeer implements Peer {
     public AeronPeer() {}
 
     private static IdleStrategy idle() {
-        return new BackoffIdleStrategy(
-                100, 10, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
+        return new BackoffIdleStrategy(100, 10, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
     }
 
     @Override

@@ -66,7 +66,8 @@ public final class PekkoPeer implements Peer {
         system = opened;
         Cluster cluster = Cluster.get(opened);
         String address = cluster.selfMember().address().toString();
-        String first = publisher.isMissingNode() ? address : publisher.path("address").asText();
+        String first =
+                publisher.isMissingNode() ? address : publisher.path("address").asText();
         cluster.manager()
                 .tell(new org.apache.pekko.cluster.typed.JoinSeedNodes(
                         List.of(org.apache.pekko.actor.AddressFromURIString.parse(first))));
@@ -127,8 +128,13 @@ public final class PekkoPeer implements Peer {
         if (acknowledged.length() != all.size() - 1) {
             throw new IllegalStateException("expected " + acknowledged.length() + " subscribers");
         }
-        boolean publisher = all.get(0).path("address").asText()
-                .equals(Cluster.get(java.util.Objects.requireNonNull(system)).selfMember().address().toString());
+        boolean publisher = all.get(0)
+                .path("address")
+                .asText()
+                .equals(Cluster.get(java.util.Objects.requireNonNull(system))
+                        .selfMember()
+                        .address()
+                        .toString());
         while (publisher && present.size() < acknowledged.length()) {
             java.util.Objects.requireNonNull(messages).tell(Topic.publish(new byte[PROBE_BYTES]));
             Pause.of(LOOK_EVERY);

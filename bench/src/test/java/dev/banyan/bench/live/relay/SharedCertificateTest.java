@@ -9,9 +9,11 @@ import dev.banyan.bench.live.member.BenchMember;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class SharedCertificateTest {
     @Test
     void eachNodeThatItNamesProvesItselfByIt(@TempDir Path directory) {

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections that never finish a handshake are bounded in number and time, and keep no peer out. */
+@Tag("long")
 class IdleConnectionsTest {
     private static final int FLOOD = 2 * PendingConnections.LIMIT;
 

@@ -20,8 +20,7 @@ class ClientSetupTest {
 
     private static String setup(
             ClientSetup.Client client, String registries, String ports, Optional<Path> caFile, Path etc) {
-        String mirror =
-                "port = 5000, registries = [" + registries + "], ports {" + ports + "}";
+        String mirror = "port = 5000, registries = [" + registries + "], ports {" + ports + "}";
         MirrorSettings settings =
                 MirrorSettings.from(Section.at(ConfigFactory.parseString("mirror {" + mirror + "}"), "mirror"));
         return String.join("\n", ClientSetup.of(client, settings, caFile, etc));
