@@ -169,6 +169,12 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
             }
 
             @Override
+            public Boolean mail(LinkKind.Mail kind) {
+                offered.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group", List.of());
+                return true;
+            }
+
+            @Override
             public Boolean repair(LinkKind.Repair kind) {
                 offered.refuse(LinkReason.OTHER, "this version does not support repair links", List.of());
                 return true;

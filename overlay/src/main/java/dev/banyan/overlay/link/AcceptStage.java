@@ -3,6 +3,7 @@ package dev.banyan.overlay.link;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class AcceptStage implements Stage, OfferedLink {
                     said.from() + " connected to " + self
                             + ": either the node connected to itself or two nodes have the same name");
         }
-        if (!Identity.sameLife(said.to(), self)) {
+        if (!said.isFor(self)) {
             throw new HandshakeException(
                     LinkReason.WRONG_NODE,
                     said.from() + " tried to connect to " + said.to() + ", but the node at "
@@ -178,8 +179,13 @@ final class AcceptStage implements Stage, OfferedLink {
         String peer = hello == null ? connection.remote() : hello.from().toString();
         runtime.fault(peer, reason, text);
         HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
-        connection.finish(
-                FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused)));
+        ByteBuf frame =
+                FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
+        if (reason == LinkReason.BUSY) {
+            connection.drop(frame);
+        } else {
+            connection.finish(frame);
+        }
     }
 
     @Override

@@ -69,9 +69,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     static Connection dialled(LinkRuntime runtime, Channel channel, LinkKind kind, String peerName) {
         SslHandler tls = runtime.tls().map(own -> own.dialling(channel.alloc())).orElse(null);
         Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings()), tls);
-        if (connection.delayLine != null) {
-            connection.delayLine.delay(runtime.delayFromNanos(peerName));
-        }
+        connection.delayFrom(peerName);
         return connection;
     }
 
@@ -167,6 +165,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** The same for a connection that never opened. */
     void finish(@Nullable ByteBuf lastFrame) {
         finish(Outbound.direct(channel, (bytes, sent) -> {}), lastFrame);
+    }
+
+    /** Sends a last frame if the socket accepts it immediately, and closes without waiting for the peer, so that a busy node holds no socket. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the frame is best effort
+    void drop(ByteBuf lastFrame) {
+        become(new Draining(Outbound.direct(channel, (bytes, sent) -> {})));
+        decoder.stop();
+        channel.writeAndFlush(lastFrame);
+        closeSocket();
+    }
+
+    /** Applies the emulated delay of a peer, if delays are emulated. */
+    void delayFrom(String peerName) {
+        if (delayLine != null) {
+            delayLine.delay(runtime.delayFromNanos(peerName));
+        }
     }
 
     /** Closes at once, without a farewell. */

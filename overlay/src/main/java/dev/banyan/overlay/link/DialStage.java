@@ -50,8 +50,9 @@ final class DialStage implements Stage {
     }
 
     private void welcomed(HandshakeCodec.Welcome welcome) throws HandshakeException {
-        connection.requireProof(hello.to().name());
-        if (!Identity.sameLife(welcome.from(), hello.to())) {
+        NodeId peer = hello.isMail() ? welcome.from() : hello.to();
+        connection.requireProof(peer.name());
+        if (!hello.isFor(welcome.from())) {
             throw new HandshakeException(
                     LinkReason.WRONG_NODE, "expected node " + hello.to() + ", but " + welcome.from() + " responded");
         }
@@ -61,10 +62,11 @@ final class DialStage implements Stage {
                     welcome.from() + " chose protocol version " + welcome.version() + ", which was not offered");
         }
         finishHandshake();
+        connection.delayFrom(peer.name());
         OpenLink.open(
                 runtime,
                 connection,
-                new OpenLink.Terms(hello.to(), hello.kind(), hello.group(), welcome.version(), true),
+                new OpenLink.Terms(peer, hello.kind(), hello.group(), welcome.version(), true),
                 listener);
     }
 
@@ -80,6 +82,11 @@ final class DialStage implements Stage {
                     .obstacle(hello.from(), refused.versions(), answering)
                     .orElse(text);
             runtime.fault(answering.toString(), refused.reason(), text);
+        } else if (hello.isMail() && refused.versions().newest() < WireVersions.EDGES) {
+            text = new WireVersions(WireVersions.EDGES, WireVersions.OWN.newest())
+                    .obstacle("edge nodes", refused.versions(), answering.name() + " at " + answering.address())
+                    .orElse(text);
+            runtime.end(LinkReason.VERSION_MISMATCH);
         } else {
             runtime.end(refused.reason());
         }
@@ -96,9 +103,22 @@ final class DialStage implements Stage {
         if (over) {
             return;
         }
-        runtime.fault(hello.to().toString(), reason, detail);
-        connection.finish(null);
-        fail(LinkEnd.of(reason, "handshake with " + hello.to() + ": " + detail, false));
+        if (hello.isMail() && reason == LinkReason.HANDSHAKE_TIMEOUT) {
+            // Frequent under overload, and the peer would not close its end either.
+            runtime.end(reason);
+            connection.finish(null);
+            connection.closeSocket();
+        } else {
+            runtime.fault(peer(), reason, detail);
+            connection.finish(null);
+        }
+        fail(LinkEnd.of(reason, "handshake with " + peer() + ": " + detail, false));
+    }
+
+    private String peer() {
+        return hello.to().equals(LinkKind.Mail.ANY_NODE)
+                ? connection.remote()
+                : hello.to().toString();
     }
 
     private void timedOut() {
@@ -117,7 +137,7 @@ final class DialStage implements Stage {
         runtime.end(LinkReason.CONNECTION_LOST);
         fail(LinkEnd.of(
                 LinkReason.CONNECTION_LOST,
-                "handshake with " + hello.to() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
+                "handshake with " + peer() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
                 false));
     }
 

@@ -187,6 +187,7 @@ final class HandshakeCodec {
             case "tree" -> treeKind(map);
             case "bulk" -> new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
             case "repair" -> new LinkKind.Repair();
+            case "mail" -> new LinkKind.Mail();
             default -> throw bad("unknown link kind '" + Texts.printable(kind) + "'");
         };
     }
@@ -240,6 +241,11 @@ final class HandshakeCodec {
         @Override
         public ObjectNode repair(LinkKind.Repair kind) {
             return map.put("kind", "repair");
+        }
+
+        @Override
+        public ObjectNode mail(LinkKind.Mail kind) {
+            return map.put("kind", "mail");
         }
     }
 }

@@ -16,6 +16,16 @@ import dev.banyan.tree.protocol.WireVersions;
  */
 public record Hello(
         int minVersion, int maxVersion, String cluster, String group, NodeId from, NodeId to, LinkKind kind) {
+    /** Whether this is a mail link. */
+    boolean isMail() {
+        return kind instanceof LinkKind.Mail;
+    }
+
+    /** Whether {@code node} is the one that the dialler means to reach. */
+    boolean isFor(NodeId node) {
+        return isMail() ? LinkKind.Mail.reaches(to, node) : Identity.sameLife(to, node);
+    }
+
     /** What the dialler speaks. */
     WireVersions versions() {
         return new WireVersions(minVersion, maxVersion);

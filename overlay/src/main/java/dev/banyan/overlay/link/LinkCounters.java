@@ -1,8 +1,10 @@
 package dev.banyan.overlay.link;
 
+import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
@@ -27,6 +29,8 @@ public final class LinkCounters {
     private final LongAdder framesSent = new LongAdder();
     private final LongAdder framesDropped = new LongAdder();
     private final LongAdder ignored = new LongAdder();
+    private final AtomicInteger sockets = new AtomicInteger();
+    private final AtomicInteger socketsMax = new AtomicInteger();
     private final LoopStalls stalls = new LoopStalls();
     private final PeerCounters peers;
 
@@ -75,6 +79,30 @@ public final class LinkCounters {
     /** How long event loops of the links made something wait. */
     public LoopStalls stalls() {
         return stalls;
+    }
+
+    /** The sockets that are open now, in any state, including the listening one. */
+    public int sockets() {
+        return sockets.get();
+    }
+
+    /** The highest value of {@link #sockets} since the start. */
+    public int socketsMax() {
+        return socketsMax.get();
+    }
+
+    /** Counts a socket until it is closed. The channel must be registered with an event loop. */
+    void countSocket(Channel channel) {
+        socketOpened();
+        channel.closeFuture().addListener(closed -> socketClosed());
+    }
+
+    void socketOpened() {
+        socketsMax.accumulateAndGet(sockets.incrementAndGet(), Math::max);
+    }
+
+    void socketClosed() {
+        sockets.decrementAndGet();
     }
 
     /** Connections that came in. */

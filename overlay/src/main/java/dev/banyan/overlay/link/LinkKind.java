@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.tree.protocol.NodeId;
+
 /** What a link is for. Two neighbours may have one link of each kind (bulk: one per transfer). */
 public sealed interface LinkKind {
     /** Dispatches on the kind. */
@@ -56,6 +58,28 @@ public sealed interface LinkKind {
         }
     }
 
+    /**
+     * Carries control messages, in both directions and for all groups, between two nodes of which at least one is an edge node. It has no pings.
+     * The handshake verifies the names of the nodes, but not their incarnations, which differ between groups.
+     */
+    record Mail() implements LinkKind {
+        /** The group in the handshake of a mail link; no group can have this name. */
+        public static final String NO_GROUP = "*";
+
+        /** The peer to dial when only its address is known. Any node of the cluster may respond. */
+        public static final NodeId ANY_NODE = new NodeId("*", 0, "*");
+
+        /** Whether {@code actual} is a node that a dial to {@code wanted} may reach. */
+        static boolean reaches(NodeId wanted, NodeId actual) {
+            return wanted.equals(ANY_NODE) || wanted.name().equals(actual.name());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.mail(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor<R> {
         R tree(Tree kind);
@@ -63,5 +87,7 @@ public sealed interface LinkKind {
         R bulk(Bulk kind);
 
         R repair(Repair kind);
+
+        R mail(Mail kind);
     }
 }

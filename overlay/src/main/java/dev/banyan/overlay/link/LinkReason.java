@@ -61,6 +61,8 @@ public enum LinkReason {
     SILENT(26),
     /** A well-formed frame that breaks the rules of the layer above: data beyond a grant, word of a stranger. */
     PROTOCOL_ERROR(27),
+    /** The acceptor's pool of mail links is full; the dialler retries later. */
+    BUSY(28),
     /** This node closed the link. */
     CLOSED_HERE(30),
     /** The peer closed the link with a farewell. */
@@ -84,7 +86,7 @@ public enum LinkReason {
 
     /** Whether it happens between honest nodes in the course of things, so that it is counted but no reason to warn. */
     boolean isRace() {
-        return this == NO_RESERVATION || this == UNKNOWN_TRANSFER;
+        return this == NO_RESERVATION || this == UNKNOWN_TRANSFER || this == BUSY;
     }
 
     /** Whether this node ends a link so because of what the peer sent. */

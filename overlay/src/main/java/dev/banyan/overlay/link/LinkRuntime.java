@@ -16,7 +16,6 @@ final class LinkRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRuntime.class);
 
     private final LinkSettings settings;
-    private final Identity identity;
     private final Optional<NodeTls> tls;
     private final LinkAcceptor acceptor;
     private final EmulatedNetwork emulation;
@@ -31,6 +30,7 @@ final class LinkRuntime {
     /** Guarded by itself. */
     private final PendingConnections<AcceptStage> handshakes;
 
+    private volatile Identity identity;
     private volatile boolean stopping;
 
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
@@ -52,6 +52,10 @@ final class LinkRuntime {
 
     Identity identity() {
         return identity;
+    }
+
+    void identify(NodeId self) {
+        identity = new Identity(identity.cluster(), self);
     }
 
     /** Who this node is in a group. */

@@ -43,13 +43,15 @@ public final class LinkService implements AutoCloseable {
 
     private final LinkRuntime runtime;
     private final LinkTransport transport;
-    private final Channel server;
+    /** Empty if the node only dials out. */
+    private final Optional<Channel> server;
+
     private final AtomicBoolean over = new AtomicBoolean();
 
-    private LinkService(LinkRuntime runtime, LinkTransport transport) {
+    private LinkService(LinkRuntime runtime, LinkTransport transport, boolean listens) {
         this.runtime = runtime;
         this.transport = transport;
-        this.server = bind();
+        this.server = listens ? Optional.of(bind()) : Optional.empty();
     }
 
     /**
@@ -57,8 +59,17 @@ public final class LinkService implements AutoCloseable {
      *
      * @throws LinkServiceException if the port cannot be bound or epoll was asked for and does not load
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the start has failed; nobody waits for the threads to end
     public static LinkService start(Wiring wiring) {
+        return start(wiring, true);
+    }
+
+    /** Starts a service that only dials, and binds no port. */
+    public static LinkService startOutbound(Wiring wiring) {
+        return start(wiring, false);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the start has failed; nobody waits for the threads to end
+    private static LinkService start(Wiring wiring, boolean listens) {
         LinkTransport transport =
                 new LinkTransport(wiring.settings(), wiring.identity().node().name());
         LinkRuntime runtime = new LinkRuntime(
@@ -66,7 +77,7 @@ public final class LinkService implements AutoCloseable {
                 uplink(wiring, transport),
                 new DownLimit(transport.fileLoops(), wiring.settings().downLimitBitsPerSecond()));
         try {
-            return new LinkService(runtime, transport);
+            return new LinkService(runtime, transport, listens);
         } catch (LinkServiceException e) {
             runtime.release();
             transport.stop(0);
@@ -112,11 +123,14 @@ public final class LinkService implements AutoCloseable {
     private Channel bind() {
         ListenSettings listen = runtime.settings().listen();
         InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
+        AcceptThrottle throttle = new AcceptThrottle(runtime.counters());
         ChannelFuture bound = transport
                 .server()
+                .handler(throttle)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        throttle.registered(channel);
                         admit(channel);
                     }
                 })
@@ -130,12 +144,24 @@ public final class LinkService implements AutoCloseable {
                             + " port to 0 to use any free port",
                     bound.cause());
         }
+        runtime.counters().countSocket(bound.channel());
         return bound.channel();
     }
 
-    /** Where links are accepted. */
+    /**
+     * Replaces the node's identity, before the first link. An edge node's identity contains its link port, which may be chosen by the system.
+     */
+    public void identify(NodeId self) {
+        runtime.identify(self);
+    }
+
+    /**
+     * Where links are accepted.
+     *
+     * @throws java.util.NoSuchElementException if the service only dials
+     */
     public InetSocketAddress boundAddress() {
-        return (InetSocketAddress) server.localAddress();
+        return (InetSocketAddress) server.orElseThrow().localAddress();
     }
 
     /** Longest payload in bytes of a control frame: {@code banyan.link.control-frame-limit}. */
@@ -294,6 +320,7 @@ public final class LinkService implements AutoCloseable {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        runtime.counters().countSocket(channel);
                         LinkKind kind = call.hello().kind();
                         Connection connection = Connection.dialled(
                                 runtime, channel, kind, call.hello().to().name());
@@ -320,13 +347,14 @@ public final class LinkService implements AutoCloseable {
         }
         done.channel().close();
         Throwable cause = done.cause();
+        NodeId peer = call.hello().to();
         boolean refused = SocketErrors.isRefusal(cause);
         LinkReason reason =
                 over.get() ? LinkReason.ABORTED : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
         fail(
                 call.listener(),
                 reason,
-                "cannot connect to " + call.hello().to() + " at " + address + ": "
+                "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
                         + (cause == null ? "this node has stopped" : cause.getMessage()),
                 reason == LinkReason.CONNECTION_REFUSED);
     }
@@ -357,7 +385,7 @@ public final class LinkService implements AutoCloseable {
     public void reset() {
         if (over.compareAndSet(false, true)) {
             runtime.stopping(true);
-            server.close();
+            server.ifPresent(Channel::close);
             List<Connection> connections = List.copyOf(runtime.connections());
             CountDownLatch open = new CountDownLatch(connections.size());
             for (Connection connection : connections) {
@@ -381,7 +409,7 @@ public final class LinkService implements AutoCloseable {
             return;
         }
         runtime.stopping(true);
-        server.close();
+        server.ifPresent(Channel::close);
         List<Connection> connections = List.copyOf(runtime.connections());
         CountDownLatch open = new CountDownLatch(connections.size());
         for (Connection connection : connections) {

@@ -75,7 +75,13 @@ final class OpenLink implements Link, Stage {
         connection.become(link);
         runtime.counters().countOpened();
         link.call(() -> listener.opened(link));
-        link.live();
+        if (!link.isMail()) {
+            link.live();
+        }
+    }
+
+    private boolean isMail() {
+        return terms.kind() instanceof LinkKind.Mail;
     }
 
     @Override
@@ -428,6 +434,13 @@ final class OpenLink implements Link, Stage {
         ByteBuf bye = FrameEncoder.bye(connection.channel().alloc(), reason, text);
         unsent.addAndGet(bye.readableBytes());
         end(end);
+        if (isMail()) {
+            // Mail is delivered at most once, and the pool's bound must also cover sockets that are closing.
+            outbound.flush();
+            outbound.discard();
+            connection.drop(bye);
+            return;
+        }
         connection.finish(outbound, bye);
         if (deaf) {
             outbound.discard();

@@ -32,6 +32,7 @@ import java.util.Optional;
  * @param stateDirectory where the node persists its state, if anywhere
  * @param control the listen and advertised addresses of the control channel
  * @param seeds {@code host:port} of the seed nodes; if empty, the node founds a cluster
+ * @param edge the role of the node
  * @param light whether to minimize threads, for many nodes in one JVM
  * @param logLevel the log level of a standalone node
  * @param hook the program that runs after a delivery
@@ -46,6 +47,7 @@ public record NodeSettings(
         ListenSettings control,
         SecuritySettings security,
         List<String> seeds,
+        EdgeSettings edge,
         boolean light,
         String logLevel,
         HookSettings hook,
@@ -86,7 +88,8 @@ public record NodeSettings(
                 banyan.optionalPath("state-directory"),
                 ListenSettings.from(banyan.section("control")),
                 SecuritySettings.from(banyan.section("security")),
-                seeds(banyan),
+                addresses(banyan, "seed-nodes", 7350),
+                EdgeSettings.from(banyan),
                 banyan.flag("light"),
                 logLevel(banyan),
                 HookSettings.from(banyan.section("receive")),
@@ -141,18 +144,23 @@ public record NodeSettings(
         return level;
     }
 
-    /** In the form in which addresses are compared, since a node finds itself among its seeds by their text. */
-    private static List<String> seeds(Section banyan) {
-        List<String> seeds = new ArrayList<>();
-        for (String seed : banyan.texts("seed-nodes")) {
+    /**
+     * Reads a list of addresses in normalized form, because a node finds itself among its seeds by their text.
+     *
+     * @param usualPort for the example in the error message
+     */
+    static List<String> addresses(Section banyan, String key, int usualPort) {
+        List<String> addresses = new ArrayList<>();
+        for (String address : banyan.texts(key)) {
             try {
-                seeds.add(DataAddress.normalized(seed));
+                addresses.add(DataAddress.normalized(address));
             } catch (IllegalArgumentException e) {
                 throw banyan.bad(
-                        "seed-nodes",
-                        "must be addresses such as \"10.0.0.7:7350\" or \"[fd00::7]:7350\", was '" + seed + "'");
+                        key,
+                        "must be addresses such as \"10.0.0.7:" + usualPort + "\" or \"[fd00::7]:" + usualPort
+                                + "\", was '" + address + "'");
             }
         }
-        return List.copyOf(seeds);
+        return List.copyOf(addresses);
     }
 }

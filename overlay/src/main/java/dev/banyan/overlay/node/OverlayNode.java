@@ -307,7 +307,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /** What the links of this node did. */
-    LinkCounters linkCounters() {
+    public LinkCounters linkCounters() {
         return links.counters();
     }
 

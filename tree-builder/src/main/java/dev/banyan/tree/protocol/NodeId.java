@@ -5,9 +5,13 @@ package dev.banyan.tree.protocol;
  *
  * @param name unique within the cluster among the living; not blank
  * @param incarnation grows with every start of a node of this name; not negative
- * @param address {@code host:port} of the node's control channel, so that whoever knows the id can write to it
+ * @param address where control messages reach the node: {@code host:port} of a core node's control channel, or the form that
+ *     {@link #edge} or {@link #outbound} creates
  */
 public record NodeId(String name, long incarnation, String address) implements Comparable<NodeId> {
+    private static final String EDGE = "edge:";
+    private static final String OUTBOUND = "outbound";
+
     public NodeId {
         if (name.isBlank()) {
             throw new IllegalArgumentException("a node name must not be blank");
@@ -15,6 +19,36 @@ public record NodeId(String name, long incarnation, String address) implements C
         if (incarnation < 0) {
             throw new IllegalArgumentException("incarnation of node " + name + " must not be negative: " + incarnation);
         }
+    }
+
+    /** Returns the identity of an edge node that accepts links at {@code host:port}. */
+    public static NodeId edge(String name, long incarnation, String linkAddress) {
+        return new NodeId(name, incarnation, EDGE + linkAddress);
+    }
+
+    /** Returns the identity of an edge node that only dials out. */
+    public static NodeId outbound(String name, long incarnation) {
+        return new NodeId(name, incarnation, OUTBOUND);
+    }
+
+    /** Whether this is an edge node, dialable or not. */
+    public boolean isEdge() {
+        return hasLinkAddress() || !isDialable();
+    }
+
+    /** Whether other nodes can open connections to this node. */
+    public boolean isDialable() {
+        return !address.equals(OUTBOUND);
+    }
+
+    /** Returns {@code host:port} of a core node's control channel or of an edge node's link port, or {@code outbound}. */
+    public String displayAddress() {
+        return hasLinkAddress() ? address.substring(EDGE.length()) : address;
+    }
+
+    /** A core node on a host named "edge" has the same prefix, but no second colon. */
+    private boolean hasLinkAddress() {
+        return address.startsWith(EDGE) && address.indexOf(':', EDGE.length()) >= 0;
     }
 
     @Override

@@ -10,8 +10,11 @@ import java.util.Optional;
  * @param newest not below {@code oldest}
  */
 public record WireVersions(int oldest, int newest) {
+    /** The first version with edge nodes. */
+    public static final int EDGES = 5;
+
     /** What this code speaks. */
-    public static final WireVersions OWN = new WireVersions(4, 4);
+    public static final WireVersions OWN = new WireVersions(4, EDGES);
 
     /** What nodes speak that do not say it on the control channel: version 4 was the first that does. */
     public static final WireVersions UNTOLD = new WireVersions(3, 3);

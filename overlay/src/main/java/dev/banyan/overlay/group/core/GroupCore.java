@@ -32,10 +32,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,6 +205,16 @@ public final class GroupCore {
         carryOut(directory.group(now, oldestFirst));
         tellTree(new Input.ContactsChanged(oldestFirst));
         finish();
+    }
+
+    /** A seed has named members of the group, in no order; some may be dead. Empty if the seed knows none. */
+    public void introduced(long now, List<NodeId> members) {
+        List<NodeId> oldestFirst = Stream.concat(members.stream(), Stream.of(self))
+                .distinct()
+                .sorted(Comparator.comparing(NodeId::isEdge).thenComparingLong(NodeId::incarnation))
+                .toList();
+        actions.tellBuilder(new Input.ContactsChanged(oldestFirst));
+        contacts(now, oldestFirst);
     }
 
     /** The tree builder offers its candidates, nearest first; they replace those before. */

@@ -1,0 +1,29 @@
+package dev.banyan.overlay.membership;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** What a core node knows of its cluster for serving edge nodes. Any thread; no method blocks. */
+public interface CoreCluster {
+    /**
+     * A core node.
+     *
+     * @param controlAddress {@code host:port} of its control channel, as in its {@link NodeId}
+     * @param linkAddress {@code host:port} of its link port
+     */
+    record Core(String controlAddress, String linkAddress) {}
+
+    /** Returns the core nodes whose link addresses are known, including this one, in a stable order. */
+    List<Core> cores();
+
+    /** Whether edge nodes have been admitted to the cluster. */
+    boolean hasEdges();
+
+    /**
+     * Admits an edge node if that is possible now; {@link #hasEdges} is true from then on.
+     *
+     * @return why the edge node must wait, as a message for its operator, such as the names of nodes that must be upgraded first
+     */
+    Optional<String> admitEdge();
+}
