@@ -64,8 +64,8 @@ public interface Link {
     void flush();
 
     /**
-     * Whether the link is open and less than {@code banyan.link.unsent-limit} bytes lie unsent. {@link LinkListener#drained} tells of the change
-     * back.
+     * Whether the link is open, no write has failed, and less than {@code banyan.link.unsent-limit} bytes are unsent.
+     * {@link LinkListener#drained} reports when a full link becomes writable again.
      */
     boolean writable();
 

@@ -39,6 +39,9 @@ final class OpenLink implements Link, Stage {
     private volatile long rttNanos = -1;
 
     private volatile boolean ended;
+    /** A write has failed. The end of the connection follows, but only in a later task of the event loop. */
+    private volatile boolean broken;
+
     private volatile boolean owesDrained;
     private final Alarm wake;
 
@@ -116,7 +119,7 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public boolean writable() {
-        return !ended && unsent.get() < runtime.settings().unsentLimit();
+        return !ended && !broken && unsent.get() < runtime.settings().unsentLimit();
     }
 
     @Override
@@ -307,9 +310,12 @@ final class OpenLink implements Link, Stage {
             } else {
                 runtime.uplink().passed(bytes);
             }
+        } else {
+            // Further writes fail at once, so a sender that fills the link would never give the event loop back.
+            broken = true;
         }
         long left = unsent.addAndGet(-bytes);
-        if (owesDrained && left < runtime.settings().unsentLimit() / 2 && !ended) {
+        if (owesDrained && left < runtime.settings().unsentLimit() / 2 && writable()) {
             owesDrained = false;
             call(() -> listener.drained(this));
         }

@@ -100,7 +100,12 @@ class PacedLinkTest {
             assertThat(window).matches(fair, "shares the rate fairly");
             assertUndisturbed(tree);
         }
-        assertThat(chunk.refCnt()).isEqualTo(1);
+        assertReleasedByAllLinks(chunk);
+    }
+
+    /** Closing a service waits for its threads for a limited time only. */
+    private static void assertReleasedByAllLinks(ByteBuf chunk) {
+        await().untilAsserted(() -> assertThat(chunk.refCnt()).isOne());
         chunk.release();
     }
 
@@ -189,8 +194,7 @@ class PacedLinkTest {
                 assertHolds(limit == 0 ? 100_000_000 : limit, sink, sinks);
             }
         }
-        assertThat(chunk.refCnt()).isEqualTo(1);
-        chunk.release();
+        assertReleasedByAllLinks(chunk);
     }
 
     @Test
@@ -209,8 +213,7 @@ class PacedLinkTest {
             assertHolds(40_000_000, sink, sinks);
             assertUndisturbed(tree);
         }
-        assertThat(chunk.refCnt()).isEqualTo(1);
-        chunk.release();
+        assertReleasedByAllLinks(chunk);
     }
 
     @Test
@@ -233,8 +236,7 @@ class PacedLinkTest {
             sink.service.limit(0, 0);
             await().until(() -> measure(sink, sinks).bitsPerSecond() > 80e6);
         }
-        assertThat(chunk.refCnt()).isEqualTo(1);
-        chunk.release();
+        assertReleasedByAllLinks(chunk);
     }
 
     private static void assertHolds(long limit, Node sink, List<Sink> sinks) {
@@ -265,7 +267,6 @@ class PacedLinkTest {
             await().until(() -> sink.service.counters().linksOpened() == 1);
             assertHolds(8_000_000, sink, sinks);
         }
-        assertThat(chunk.refCnt()).isEqualTo(1);
-        chunk.release();
+        assertReleasedByAllLinks(chunk);
     }
 }
