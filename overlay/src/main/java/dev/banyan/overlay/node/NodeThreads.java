@@ -4,14 +4,12 @@ import com.typesafe.config.Config;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DynamicAccess;
-import org.apache.pekko.actor.LightArrayRevolverScheduler;
 import org.apache.pekko.dispatch.DispatcherConfigurator;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.Mailboxes;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.apache.pekko.dispatch.PinnedDispatcherConfigurator;
 import org.apache.pekko.event.EventStream;
-import org.apache.pekko.event.LoggingAdapter;
 import scala.Option;
 import scala.concurrent.ExecutionContext;
 
@@ -22,7 +20,8 @@ import scala.concurrent.ExecutionContext;
 public final class NodeThreads {
     private NodeThreads() {}
 
-    private static ThreadFactory named(ThreadFactory factory, Config config) {
+    /** Returns a factory like the given one, whose threads carry the node's name. */
+    static ThreadFactory named(ThreadFactory factory, Config config) {
         return factory instanceof MonitorableThreadFactory pekkos
                 ? pekkos.withName(pekkos.name()
                         .replaceFirst(
@@ -43,14 +42,6 @@ public final class NodeThreads {
         /** Called by Pekko by reflection. */
         public PinnedDispatcher(Config config, DispatcherPrerequisites prerequisites) {
             super(config, new Prerequisites(prerequisites));
-        }
-    }
-
-    /** Pekko's default scheduler. */
-    public static final class Scheduler extends LightArrayRevolverScheduler {
-        /** Called by Pekko by reflection. */
-        public Scheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
-            super(config, log, named(threads, config));
         }
     }
 

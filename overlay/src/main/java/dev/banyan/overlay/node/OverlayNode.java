@@ -47,7 +47,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -123,13 +122,8 @@ public final class OverlayNode implements Overlay {
                 settings.emulation(),
                 clock));
         this.disk = new DiskPool(settings.disk(), settings.name());
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "banyan-" + settings.name() + "-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
-        clock.startTicking();
-        this.timer.scheduleWithFixedDelay(clock::getAsLong, 0, clock.tickNanos(), TimeUnit.NANOSECONDS);
+        this.timer = NodeTimer.of(settings.name(), settings.light());
+        clock.tickOn(timer);
         certificates.ifPresent(watch -> this.timer.scheduleWithFixedDelay(
                 () -> disk.offer(watch::look), 0, CertificateWatch.LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
         this.limits = new NodeLimits(

@@ -1,6 +1,8 @@
 package dev.banyan.overlay.node;
 
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -55,11 +57,16 @@ final class RunningClock implements LongSupplier {
 
     @Override
     public long getAsLong() {
+        return read(tickNanos());
+    }
+
+    /** Reads the clock, and records the read unless the last recorded one is at most {@code recentNanos} old. */
+    private long read(long recentNanos) {
         while (true) {
             State known = state.get();
             long nanos = source.getAsLong();
             long silence = nanos - known.readNanos();
-            if (silence <= tickNanos() || !ticking) {
+            if (silence <= recentNanos || !ticking) {
                 return nanos - known.pauses().nanos();
             }
             // Whoever is late has to agree with all others on what stood still; else time could go back between two
@@ -82,6 +89,21 @@ final class RunningClock implements LongSupplier {
     void startTicking() {
         state.set(new State(source.getAsLong(), new Pauses(0, 0)));
         ticking = true;
+    }
+
+    /** Starts ticking on a timer, until {@link #stopTicking}. The clocks on one timer tick together. Call it once. */
+    void tickOn(ScheduledExecutorService timer) {
+        startTicking();
+        tick(timer);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a tick is rejected only after the node has stopped
+    private void tick(ScheduledExecutorService timer) {
+        if (ticking) {
+            read(0);
+            long delay = NodeTimer.alignedDelay(source.getAsLong(), 1, tickNanos());
+            timer.schedule(() -> tick(timer), delay, TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Nobody has to read it any more; it runs with its source again. */
