@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * perhaps a delay ({@code tc netem}). Made by the constructor, gone with {@link #close} or with this JVM; what a killed run left is
  * removed by the next one.
  */
-final class HostNetwork implements BenchHosts, AutoCloseable {
+public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String PREFIX = "banyan-bench-";
     /** What the next sender waits for at most; longer queues are dropped from, as in a switch. */
     private static final String QUEUE = "100ms";
@@ -51,26 +51,44 @@ final class HostNetwork implements BenchHosts, AutoCloseable {
      * @throws BenchException if this machine or this user cannot
      */
     HostNetwork(int count, IntFunction<BitRate> rates, Duration delay) {
+        this(
+                count,
+                host -> queues(rates.apply(host), delay),
+                host -> queues(rates.apply(host), Duration.ZERO),
+                "root, ip and tc with tbf" + (delay.isZero() ? "" : " and netem (or use --delay 0s)"));
+    }
+
+    /**
+     * Creates a network without rate limits or delays.
+     *
+     * @throws BenchException if this machine or this user cannot
+     */
+    public HostNetwork(int count) {
+        this(count, host -> List.of(), host -> List.of(), "root and ip");
+    }
+
+    private HostNetwork(
+            int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down, String required) {
         Runtime.getRuntime().addShutdownHook(onExit);
         try {
             removeLeftOvers();
-            make(count, rates, delay);
+            make(count, up, down);
         } catch (BenchException e) {
             close();
             throw new BenchException(
-                    "cannot create a network of " + count + " hosts, which requires root, ip and tc with tbf"
-                            + (delay.isZero() ? "" : " and netem (or use --delay 0s)") + ": " + e.getMessage(),
+                    "cannot create a network of " + count + " hosts, which requires " + required + ": "
+                            + e.getMessage(),
                     e);
         }
     }
 
-    private void make(int count, IntFunction<BitRate> rates, Duration delay) {
+    private void make(int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down) {
         Shell.run("ip", "netns", "add", hub);
         Shell.run("ip", "-n", hub, "link", "add", "br0", "type", "bridge");
         Shell.run("ip", "-n", hub, "link", "set", "br0", "up");
         for (int i = 0; i < count; i++) {
             String host = PREFIX + pid + "-" + i;
-            String port = "v" + i;
+            String port = port(i);
             Shell.run("ip", "netns", "add", host);
             hosts.add(host);
             Shell.run("ip", "link", "add", port, "netns", hub, "type", "veth", "peer", "name", "eth0", "netns", host);
@@ -79,9 +97,28 @@ final class HostNetwork implements BenchHosts, AutoCloseable {
             Shell.run("ip", "-n", host, "link", "set", "eth0", "up");
             Shell.run("ip", "netns", "exec", host, "sh", "-c", CONGESTION_CONTROL);
             Shell.run("ip", "-n", hub, "link", "set", port, "master", "br0", "up");
-            queues(rates.apply(i), delay).forEach(queue -> add(host, "eth0", queue));
-            queues(rates.apply(i), Duration.ZERO).forEach(queue -> add(hub, port, queue));
+            up.apply(i).forEach(queue -> add(host, "eth0", queue));
+            down.apply(i).forEach(queue -> add(hub, port, queue));
         }
+    }
+
+    private static String port(int host) {
+        return "v" + host;
+    }
+
+    /** Silently drops all packets to and from a host. Its own interface stays up. */
+    public void disconnect(int host) {
+        Shell.run("ip", "-n", hub, "link", "set", port(host), "nomaster");
+    }
+
+    /** Undoes {@link #disconnect}; does nothing if the host is connected. */
+    public void reconnect(int host) {
+        Shell.run("ip", "-n", hub, "link", "set", port(host), "master", "br0");
+    }
+
+    /** Returns the names of the network namespaces, including that of the switch. */
+    public synchronized List<String> namespaces() {
+        return Stream.concat(hosts.stream(), Stream.of(hub)).toList();
     }
 
     private static void add(String namespace, String device, List<String> queue) {
@@ -150,8 +187,7 @@ final class HostNetwork implements BenchHosts, AutoCloseable {
     }
 
     private synchronized void remove() {
-        List<String> all = new ArrayList<>(hosts);
-        all.add(hub);
+        List<String> all = namespaces();
         hosts.clear();
         for (String namespace : all) {
             try {

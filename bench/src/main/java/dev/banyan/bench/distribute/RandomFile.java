@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /** A file of random bytes, the same in every run. */
-final class RandomFile {
+public final class RandomFile {
     private static final int SEED = 1;
     private static final int BLOCK_BYTES = 1 << 16;
 
@@ -17,7 +17,16 @@ final class RandomFile {
 
     /** @throws BenchException if it cannot be written */
     static void write(Path file, long bytes) {
-        Random random = new Random(SEED);
+        write(file, bytes, SEED);
+    }
+
+    /**
+     * Writes a file whose content depends on the seed.
+     *
+     * @throws BenchException if it cannot be written
+     */
+    public static void write(Path file, long bytes, long seed) {
+        Random random = new Random(seed);
         byte[] block = new byte[BLOCK_BYTES];
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             for (long left = bytes; left > 0; left -= BLOCK_BYTES) {

@@ -53,11 +53,17 @@ public final class PartFleet implements AutoCloseable {
     /** Files that processes share as memory. */
     private final Path scratch;
 
+    /** Whether the directories are this object's to remove. */
+    private final boolean temporary;
+
+    private final List<String> opened;
     private final List<PartProcess> parts = new CopyOnWriteArrayList<>();
     private final Thread onExit = new Thread(this::endAll, "bench-end");
 
     /** @throws BenchException if there is no place for temporary files */
     public PartFleet() {
+        temporary = true;
+        opened = OPENED;
         try {
             logs = Files.createTempDirectory(PREFIX);
             scratch = Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, PREFIX) : logs;
@@ -65,6 +71,19 @@ public final class PartFleet implements AutoCloseable {
             throw new BenchException(
                     "cannot create a directory for logs in " + System.getProperty("java.io.tmpdir") + ": " + e, e);
         }
+        Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    /**
+     * Creates a fleet of processes that run only Banyan, and so get no JVM option that other systems need.
+     *
+     * @param directory for the logs and scratch files; the caller removes it
+     */
+    public PartFleet(Path directory) {
+        temporary = false;
+        opened = List.of();
+        logs = directory;
+        scratch = directory;
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
@@ -86,7 +105,7 @@ public final class PartFleet implements AutoCloseable {
     public PartProcess start(String name, Class<? extends Part> part, List<String> jvmOptions, List<String> runner) {
         List<String> command = new ArrayList<>(runner);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(OPENED);
+        command.addAll(opened);
         if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
             command.addAll(NEWER_JVM);
         }
@@ -140,6 +159,9 @@ public final class PartFleet implements AutoCloseable {
     private synchronized void endAll() {
         parts.forEach(PartProcess::kill);
         parts.forEach(part -> part.awaitEnd(END_TIME));
+        if (!temporary) {
+            return;
+        }
         if (!Boolean.getBoolean(KEEP)) {
             remove(logs);
         }

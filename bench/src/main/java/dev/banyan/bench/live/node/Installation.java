@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** How Banyan is run here: by the launcher that started the benchmark, with all that it does for a quick start, or without one by the JVM alone. */
-final class Installation {
+public final class Installation {
     private static final String HOME = "banyan.home";
     /** As the launcher has it; with the JVM's own choice memory would depend on the size of the machine. */
     private static final String COLLECTOR = "-XX:+UseSerialGC";
@@ -29,7 +29,7 @@ final class Installation {
      *
      * @throws BenchException if that fails
      */
-    static Installation present() throws IOException {
+    public static Installation present() throws IOException {
         String home = System.getProperty(HOME);
         if (home == null || !Files.isExecutable(Path.of(home, "banyan"))) {
             return new Installation(java("dev.banyan.server.Main"));
@@ -66,7 +66,7 @@ final class Installation {
     }
 
     /** A command of Banyan. */
-    List<String> banyan(String... arguments) {
+    public List<String> banyan(String... arguments) {
         List<String> words = new ArrayList<>(command);
         words.addAll(List.of(arguments));
         return words;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param atNanos {@link System#nanoTime} when they were looked at
  * @param threads by the numbers that the system gave them
  */
-record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
+public record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
     private static final String WAKE_UPS = "voluntary_ctxt_switches:";
     private static final String RESIDENT = "VmRSS:";
     private static final int KILOBYTE = 1024;
@@ -58,7 +58,7 @@ record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
     }
 
     /** Bytes of memory that a process has at the moment; empty where the system does not tell. */
-    static Optional<Long> residentBytes(long pid) {
+    public static Optional<Long> residentBytes(long pid) {
         try {
             return Optional.of(KILOBYTE * field(Path.of("/proc", Long.toString(pid), "status"), RESIDENT));
         } catch (IOException e) {

@@ -18,35 +18,6 @@ public final class HtmlReport {
     private static final String OURS = "Banyan with ";
     private static final String PLAIN = "forwarding of ";
     private static final Axis MEMBERS = new Axis("members", true);
-    private static final String HEAD = """
-            <!DOCTYPE html>
-            <html lang="en">
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>banyan simulate</title>
-            <style>
-            :root { color-scheme: light dark; --page: #fcfcfb; --ink: #1c1c1a; --soft: #5d5c58; --rule: #e4e3df; --c1: #2563c9; --c2: #c2570c; --c3: #14804a; --c4: #a2339b; }
-            @media (prefers-color-scheme: dark) {
-              :root { --page: #191918; --ink: #f1f0ec; --soft: #a9a8a2; --rule: #373632; --c1: #6ea8ff; --c2: #f29d5b; --c3: #4fc98b; --c4: #e58bdd; }
-            }
-            body { margin: 2rem auto; max-width: 76rem; padding: 0 1rem; background: var(--page); color: var(--ink); font: 15px/1.5 system-ui, sans-serif; }
-            h1 { font-size: 1.5rem; margin-bottom: 0; }
-            p { color: var(--soft); max-width: 60rem; }
-            .plots { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 28rem), 1fr)); gap: 1.5rem; }
-            svg { width: 100%; height: auto; }
-            svg text { fill: var(--soft); font: 12px system-ui, sans-serif; }
-            svg text.title { fill: var(--ink); font-size: 15px; font-weight: 600; }
-            .grid { stroke: var(--rule); }
-            .line { fill: none; stroke-width: 2; stroke-linejoin: round; }
-            polyline.c1 { stroke: var(--c1); } polyline.c2 { stroke: var(--c2); } polyline.c3 { stroke: var(--c3); } polyline.c4 { stroke: var(--c4); }
-            rect.c1, circle.c1 { fill: var(--c1); } rect.c2, circle.c2 { fill: var(--c2); } rect.c3, circle.c3 { fill: var(--c3); } rect.c4, circle.c4 { fill: var(--c4); }
-            .table { overflow-x: auto; }
-            table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
-            th, td { padding: .15rem .8rem; border-bottom: 1px solid var(--rule); text-align: right; white-space: nowrap; }
-            th:first-child { text-align: left; font-weight: 400; }
-            code { white-space: pre-wrap; }
-            </style>
-            """;
 
     private final List<SimulationRun> runs;
     private final String command;
@@ -67,19 +38,16 @@ public final class HtmlReport {
     }
 
     private String page() {
-        StringBuilder page = new StringBuilder(HEAD);
-        page.append("<h1>Banyan simulation</h1>\n<p><code>")
-                .append(Text.escaped(command))
-                .append("</code></p>\n<div class=\"plots\">\n");
-        plots().forEach(plot -> page.append(plot.svg()));
-        page.append("</div>\n<p>Stretch: delay along the tree divided by the direct delay. ")
+        StringBuilder page =
+                new StringBuilder(PlotPage.start("banyan simulate", "Banyan simulation", command, plots()));
+        page.append("<p>Stretch: delay along the tree divided by the direct delay. ")
                 .append(stressMeans());
         page.append(" Forwarding of nice: as in its paper (Banerjee et al. 2002), each packet is sent to all"
                 + " cluster peers, over the same clusters at the same moment, with unbounded fan-out."
                 + " Forwarding of narada: as in its paper (Chu et al. 2000), along one tree per source in"
                 + " the mesh, over all sources. Control: bytes of all messages that a member sends.</p>\n");
         table(page);
-        return page.append("</html>\n").toString();
+        return page.append(PlotPage.END).toString();
     }
 
     private String stressMeans() {

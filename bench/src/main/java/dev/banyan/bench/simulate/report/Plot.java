@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** A plot of curves as SVG, coloured by the style sheet of the page around it. */
-final class Plot {
+public final class Plot {
     private static final int WIDTH = 560;
     private static final int HEIGHT = 356;
     private static final int LEFT = 64;
@@ -27,7 +27,7 @@ final class Plot {
      * @param label with its unit
      * @param logarithmic whether equal steps are doublings; the values must be positive then
      */
-    record Axis(String label, boolean logarithmic) {
+    public record Axis(String label, boolean logarithmic) {
         double place(double value) {
             return logarithmic ? Math.log(value) / Math.log(2) : value;
         }
@@ -44,7 +44,8 @@ final class Plot {
     private double yLeast;
     private double yMost = Double.NEGATIVE_INFINITY;
 
-    Plot(String title, Axis x, Axis y) {
+    /** Creates a plot without curves. */
+    public Plot(String title, Axis x, Axis y) {
         this.title = title;
         this.x = x;
         this.y = y;
@@ -52,7 +53,7 @@ final class Plot {
     }
 
     /** Adds a curve, if it has points; colours follow the order. */
-    Plot curve(String name, List<Point> points) {
+    public Plot curve(String name, List<Point> points) {
         if (points.isEmpty()) {
             return this;
         }
