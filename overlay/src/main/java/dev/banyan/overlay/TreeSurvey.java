@@ -11,8 +11,8 @@ import java.util.OptionalDouble;
  * @param group the group's name
  * @param root the name of the querying node's root; empty until it knows one
  * @param members each member's description of itself, sorted by name
- * @param silent the members that did not respond in time, or were not queried because the group exceeds
- *     {@code banyan.membership.survey-limit}
+ * @param silent the members that did not respond in time. An edge node responds only while it is in the same tree as
+ *     the querying node
  */
 public record TreeSurvey(String group, Optional<String> root, List<Member> members, List<String> silent) {
     public TreeSurvey {

@@ -1,12 +1,11 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.survey.LastPlacement;
-import dev.banyan.overlay.group.survey.Survey;
+import dev.banyan.overlay.group.survey.Positions;
+import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.group.survey.SurveyResponder;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
 import dev.banyan.overlay.link.OfferedLink;
@@ -28,7 +27,6 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -134,12 +132,7 @@ public final class GroupSession<F extends GroupFeatures> {
                         new GroupContacts.Wiring(name, host.self(), treeActor, settle, this::contactsChanged)),
                 GroupAddress.contactsName(name));
         in.spawn(
-                SurveyResponder.create(
-                        host.self(),
-                        treeActor,
-                        this::view,
-                        lastPlacement,
-                        host.links().counters()),
+                SurveyResponder.create(treeActor, this::position, lastPlacement),
                 GroupAddress.describerName(name, host.self()));
     }
 
@@ -320,35 +313,18 @@ public final class GroupSession<F extends GroupFeatures> {
         return view().thenApply(view -> TreeSnapshots.of(name, host.self(), view));
     }
 
-    /** See {@link dev.banyan.overlay.Group#survey}. */
-    public CompletionStage<TreeSurvey> survey() {
-        GroupSettings settings = host.settings();
-        return view().thenCompose(view ->
-                Survey.start(system, name, view.root(), known(), settings.surveyLimit(), settings.surveyTimeout()));
+    /** Why this node has its position in the tree. */
+    public LastPlacement lastPlacement() {
+        return lastPlacement;
     }
 
-    /**
-     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if it never had a position, and fails
-     * with an {@link dev.banyan.overlay.OverlayException} on a timeout.
-     *
-     * @return empty if no member of that name is known
-     */
-    public Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
-        return known().stream()
-                .filter(node -> node.name().equals(member))
-                .max(Comparator.comparingLong(NodeId::incarnation))
-                .map(node -> Survey.explain(system, name, node, host.settings().surveyTimeout()));
+    private CompletableFuture<SurveyMail.Description> position() {
+        return loop.ask(answer -> answer.complete(Positions.describe(
+                host.self(), loop.core().attachment(), host.links().counters())));
     }
 
     /** The members according to the membership service, including this node. */
     public List<NodeId> known() {
         return known.isEmpty() ? List.of(host.self()) : known;
-    }
-
-    /** The number of members in the tree, which only the root contactsChanged: those that a transfer would reach now. */
-    public CompletionStage<Integer> memberCount() {
-        return view().thenCompose(view -> view.root()
-                .map(root -> Survey.membersBelow(system, name, root))
-                .orElse(CompletableFuture.completedStage(0)));
     }
 }

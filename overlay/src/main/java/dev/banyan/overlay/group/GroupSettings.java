@@ -28,7 +28,7 @@ import java.util.SortedMap;
  * @param journalSize events in the event log
  * @param slowNames slow subscribers that are counted by name and topic
  * @param settle how long a node that knows no other member waits before it forms a tree alone
- * @param surveyLimit maximum number of members that a survey queries
+ * @param surveyLimit maximum number of members that a survey asks over the control channel
  * @param surveyTimeout how long a survey waits for the last response
  * @param rebuildMail messages that are buffered while the ActorSystem is replaced
  * @param controlBytesMax maximum size of a tree or transfer message on a link

@@ -3,7 +3,9 @@ package dev.banyan.overlay.member;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.topic.RecipientResolver;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +21,7 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
         if (namesAndLabels.isEmpty()) {
             return List.of();
         }
-        Collection<String> known = members.get();
+        Set<String> known = new HashSet<>(members.get());
         for (String name : namesAndLabels) {
             if (name.indexOf('=') < 0 && !known.contains(name)) {
                 throw new OverlayException("no member is named " + name + "; 'banyan members' lists the members");

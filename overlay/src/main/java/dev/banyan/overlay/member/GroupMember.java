@@ -73,6 +73,7 @@ public final class GroupMember implements Group {
     private final MemberLabels labels;
     private final GroupAddressees addressees;
     private final RoundTrips roundTrips;
+    private final Surveys surveys;
     private final Topics topics;
     private final CompletionStage<Group> joined;
 
@@ -111,6 +112,7 @@ public final class GroupMember implements Group {
         labels.write(settings.labels());
         this.addressees = new GroupAddressees(self, labels, this::memberNames);
         this.roundTrips = new RoundTrips(state.questions(), this::context);
+        this.surveys = new Surveys(state.questions(), this::session);
         this.topics = new Topics(
                 name, new CurrentStreams(() -> session().streams()), settings.topic(), host.nanoClock(), addressees);
         this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
@@ -275,9 +277,9 @@ public final class GroupMember implements Group {
         return state.tables().names();
     }
 
-    /** See {@link GroupSession#why}. */
+    /** See {@link Surveys#why}. */
     public Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
-        return session().why(member).map(Callbacks::handOver);
+        return surveys.why(member).map(Callbacks::handOver);
     }
 
     /** See {@link dev.banyan.overlay.fetch.FetchRequests#cached}. */
@@ -409,12 +411,13 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TreeSurvey> survey() {
-        return Callbacks.handOver(session().survey());
+        return Callbacks.handOver(surveys.survey());
     }
 
     @Override
     public CompletionStage<Done> awaitMembers(int count, Duration atMost) {
-        MemberCountWait wait = new MemberCountWait(name, count, () -> session().memberCount(), lifecycle::isLeft);
+        MemberCountWait wait = new MemberCountWait(
+                name, count, () -> session().known().size(), surveys::memberCount, lifecycle::isLeft);
         return Callbacks.handOver(wait.await(atMost));
     }
 

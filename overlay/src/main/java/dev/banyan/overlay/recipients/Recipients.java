@@ -2,10 +2,11 @@ package dev.banyan.overlay.recipients;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Resolves names, labels and a selector to member names. Only names travel, so nodes of every version agree on who is meant. */
@@ -22,13 +23,13 @@ public final class Recipients {
      */
     public static List<String> resolve(List<String> receivers, SortedMap<String, Map<String, String>> labels) {
         List<String> listed = Selector.namesAndLabels(receivers);
-        List<String> names = new ArrayList<>();
+        Set<String> names = new LinkedHashSet<>();
         for (String entry : listed) {
             names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : having(entry, labels));
         }
         Optional<Selector> selector = Selector.in(receivers);
         if (selector.isEmpty()) {
-            return names.stream().distinct().toList();
+            return List.copyOf(names);
         }
         List<String> matching = labels.entrySet().stream()
                 .filter(member -> listed.isEmpty() || names.contains(member.getKey()))

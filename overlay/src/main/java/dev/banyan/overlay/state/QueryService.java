@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -87,8 +89,10 @@ public final class QueryService {
     /** The group ends a question itself, unless a fault has ended the group. */
     private static final Duration SPARE = Duration.ofSeconds(2);
 
-    /** So that they go into one message. */
+    /** Of the recipients of one query message. A longer list is split into several queries. */
     private static final int NAMES_CHARS_MAX = 10_000;
+    /** Each part of a split query travels over the whole tree. */
+    private static final int PARTS_MAX = 16;
 
     private static final int FAILURE_CHARS_MAX = 300;
 
@@ -113,8 +117,7 @@ public final class QueryService {
         }
     }
 
-    private record Waiting(
-            Collection<String> asked, Map<String, StateMessage.Answer> came, CompletableFuture<Gathered> answer) {}
+    private record Waiting(Consumer<StateMessage.Answer> listener, CompletableFuture<Boolean> over) {}
 
     private final Group group;
     private final int questionBytesMax;
@@ -162,30 +165,93 @@ public final class QueryService {
         return new Value(bytes);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the timeout is cancelled through the stage that triggers it
     CompletableFuture<Gathered> ask(String topic, Value question, Duration atMost, List<String> to) {
         if (atMost.toMillis() < 1 || atMost.compareTo(LONGEST) > 0) {
             throw new OverlayException("the query timeout must be between 1 ms and 1 h, was " + Durations.text(atMost));
         }
-        Collection<String> members = group.members();
         List<String> names = group.named(to);
-        if (String.join("", names).length() > NAMES_CHARS_MAX) {
+        Collection<String> expected = names.isEmpty() ? group.members() : names;
+        Map<String, StateMessage.Answer> came = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] parts = split(names).stream()
+                .map(part -> send(
+                        new StateMessage.Asked(newId(), topic, question, atMost.toMillis(), part),
+                        part.isEmpty() ? expected : part,
+                        answer -> came.put(answer.member(), answer)))
+                .toArray(CompletableFuture<?>[]::new);
+        // Never on the event loop, because the application's callback may block.
+        return CompletableFuture.allOf(parts)
+                .thenApplyAsync(over -> gathered(expected, new TreeMap<>(came)), group.callbacks());
+    }
+
+    private static Gathered gathered(Collection<String> expected, Map<String, StateMessage.Answer> came) {
+        return new Gathered(
+                came, expected.stream().filter(name -> !came.containsKey(name)).toList());
+    }
+
+    /** Splits recipients into lists that fit into a message. An empty list, which means all members, stays one list. */
+    private static List<List<String>> split(List<String> names) {
+        List<List<String>> parts = new ArrayList<>();
+        int start = 0;
+        int chars = 0;
+        for (int i = 0; i < names.size(); i++) {
+            if (chars + names.get(i).length() > NAMES_CHARS_MAX) {
+                parts.add(names.subList(start, i));
+                start = i;
+                chars = 0;
+            }
+            chars += names.get(i).length();
+        }
+        parts.add(names.subList(start, names.size()));
+        if (parts.size() > PARTS_MAX) {
             throw new OverlayException(
                     "the list of " + names.size() + " members is too long for a query; query all members instead");
         }
-        long id = ThreadLocalRandom.current().nextLong();
-        Waiting waiting = new Waiting(names.isEmpty() ? members : names, new TreeMap<>(), new CompletableFuture<>());
-        open.put(id, waiting);
+        return parts;
+    }
+
+    /**
+     * Sends a reserved query without content, and reports each response as it arrives.
+     *
+     * @param to the one member that is to respond; empty for all
+     * @param listener is called once for each member that responds, on the event loop
+     * @return completes when no more responses will be reported; possibly on the event loop
+     * @throws OverlayException if this node has left the group
+     */
+    public CompletionStage<?> poll(
+            String topic, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
+        List<String> names = to.stream().toList();
+        return send(
+                new StateMessage.Asked(newId(), topic, new Value(new byte[0]), atMost.toMillis(), names),
+                names.isEmpty() ? group.members() : names,
+                listener);
+    }
+
+    /**
+     * Responds to {@link #poll} from now on. {@code banyan.state.value-limit} does not apply.
+     *
+     * @param response is called on the event loop and must not block; its result must fit into a message on a tree link
+     */
+    public void respond(String topic, Supplier<CompletableFuture<byte[]>> response) {
+        answer(topic, question -> response.get().thenApply(bytes -> Optional.of(new Value(bytes))));
+    }
+
+    private static long newId() {
+        return ThreadLocalRandom.current().nextLong();
+    }
+
+    private CompletableFuture<Boolean> send(
+            StateMessage.Asked question, Collection<String> expected, Consumer<StateMessage.Answer> listener) {
+        Waiting waiting = new Waiting(listener, new CompletableFuture<>());
+        open.put(question.id(), waiting);
         try {
-            group.ask(new StateMessage.Asked(id, topic, question, atMost.toMillis(), names), waiting.asked());
+            group.ask(question, expected);
         } catch (OverlayException e) {
-            open.remove(id);
+            open.remove(question.id());
             throw e;
         }
-        CompletableFuture<Boolean> over = new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, atMost.plus(SPARE).toMillis(), TimeUnit.MILLISECONDS);
-        over.thenRun(() -> answers(id, List.of(), true));
-        return waiting.answer().whenComplete((gathered, failure) -> over.cancel(false));
+        return waiting.over()
+                .completeOnTimeout(true, question.atMostMillis() + SPARE.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((over, failure) -> open.remove(question.id()));
     }
 
     void answer(String topic, Answerer answerer) {
@@ -247,19 +313,9 @@ public final class QueryService {
         if (waiting == null) {
             return;
         }
-        Supplier<Gathered> all = () -> {
-            List<String> silent = new ArrayList<>(waiting.asked());
-            synchronized (waiting) {
-                silent.removeAll(waiting.came().keySet());
-                return new Gathered(new TreeMap<>(waiting.came()), silent);
-            }
-        };
-        synchronized (waiting) {
-            answers.forEach(answer -> waiting.came().put(answer.member(), answer));
-        }
-        if (last && open.remove(id, waiting)) {
-            // Never the event loop: whoever waits may do anything then.
-            waiting.answer().completeAsync(all, group.callbacks());
+        answers.forEach(waiting.listener());
+        if (last) {
+            waiting.over().complete(true);
         }
     }
 }

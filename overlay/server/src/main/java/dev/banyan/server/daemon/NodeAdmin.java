@@ -315,7 +315,7 @@ final class NodeAdmin implements AdminBackend {
                 throw new OverlayException("this node is the only known member of its group");
             }
             if (!to.receivers().isEmpty()) {
-                others.retainAll(group.resolve(to.receivers()));
+                others.retainAll(Set.copyOf(group.resolve(to.receivers())));
             }
             if (others.isEmpty()) {
                 return to; // Only this node matches; the transfer is refused with that cause.

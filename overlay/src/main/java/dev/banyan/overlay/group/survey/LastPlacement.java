@@ -19,7 +19,7 @@ public final class LastPlacement {
     }
 
     /** Empty before the node has its first place. */
-    synchronized Optional<OverlayEvent> event() {
+    public synchronized Optional<OverlayEvent> event() {
         return loss.or(() -> place);
     }
 }

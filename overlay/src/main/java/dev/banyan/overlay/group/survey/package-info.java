@@ -1,5 +1,6 @@
 /**
- * Surveys of a group's tree: asks every member for its position and for the reason for it, over the control channel.
+ * What a member reports in a survey of the tree: its position and the reason for it. Contains the encoding for queries along the tree, and the
+ * exchange over the control channel for core nodes that such a query does not reach.
  */
 @NullMarked
 package dev.banyan.overlay.group.survey;

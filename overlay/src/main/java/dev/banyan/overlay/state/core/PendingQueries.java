@@ -10,11 +10,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The questions of this node. A member that moves to another place in the tree may miss a question, or lose its answer on the way. So those that are
- * missing are asked again, in another wave: soon when all others have answered, else after half of the time that is left.
+ * missing are asked again, in another wave: soon when all others have answered, else after half of the time that is left. A wave costs every
+ * member two messages, so a large or busy tree gets fewer waves: none starts while responses keep arriving, and the pause before a wave is at least
+ * as long as the previous wave took.
  */
 final class PendingQueries {
     /** Before the second wave, if nothing more is to come from the first. Doubles with each, since members that have died do not answer. */
     private static final long PAUSE_NANOS = 50_000_000L;
+    /** A wave is still making progress for this long after a new response. */
+    private static final long PROGRESS_NANOS = 200_000_000L;
     /** With less time left nobody is asked again. */
     private static final long LEAST_NANOS = 100_000_000L;
     /** Of the names in a message. Where more are missing, all are asked, and say again what they have said. */
@@ -26,6 +30,7 @@ final class PendingQueries {
         final TreeSet<String> missing;
         final TreeSet<String> answered = new TreeSet<>();
         int waves = 1;
+        long waveStartNanos;
         long againNanos;
         boolean waveOver;
 
@@ -33,6 +38,7 @@ final class PendingQueries {
             this.question = question;
             this.endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(question.atMostMillis());
             this.missing = new TreeSet<>(members);
+            this.waveStartNanos = nowNanos;
             this.againNanos = halfTime(nowNanos);
         }
 
@@ -76,7 +82,10 @@ final class PendingQueries {
         }
         if (waveOver) {
             inquiry.waveOver = true;
-            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + (PAUSE_NANOS << (inquiry.waves - 1)));
+            long pauseNanos = Math.max(PAUSE_NANOS << (inquiry.waves - 1), nowNanos - inquiry.waveStartNanos);
+            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + pauseNanos);
+        } else if (!news.isEmpty()) {
+            inquiry.againNanos = Math.max(inquiry.againNanos, nowNanos + PROGRESS_NANOS);
         }
         tell(inquiry, news, nowNanos);
     }
@@ -98,6 +107,7 @@ final class PendingQueries {
             tell(inquiry, List.of(), nowNanos);
             if (!inquiry.isOver(nowNanos) && inquiry.nextWakeNanos() <= nowNanos) {
                 again.add(inquiry.question.again(inquiry.waves++, left(inquiry, nowNanos), names(inquiry)));
+                inquiry.waveStartNanos = nowNanos;
                 inquiry.againNanos = inquiry.halfTime(nowNanos);
             }
         }

@@ -23,8 +23,11 @@ final class QueryRouter {
     private static final long LATE_NANOS = 10_000_000_000L;
     /** Answers that come after others are gathered so long. */
     private static final long GATHER_NANOS = 20_000_000L;
-    /** A member stops waiting that much before the one that asked it. */
-    private static final long HOP_MILLIS = 40;
+    /**
+     * Subtracted from the timeout at each hop, only to bound the path of a query in a cycle. Responses are forwarded as they arrive, so a relay
+     * need not time out before the querying member does.
+     */
+    private static final long HOP_MILLIS = 1;
 
     private record Wave(long id, int number) {}
 
@@ -100,8 +103,9 @@ final class QueryRouter {
         Open here = new Open(wave, asker, endNanos);
         open.put(wave, here);
         long left = question.atMostMillis() - HOP_MILLIS;
+        boolean toRoot = question.topic().startsWith(StateMessage.Asked.TO_ROOT);
         for (Neighbour neighbour : neighbours) {
-            if (neighbour != asker && left > 0) {
+            if (neighbour != asker && left > 0 && (neighbour.isParent || !toRoot)) {
                 here.waiting.add(neighbour.link);
                 actions.send(neighbour.link, question.within(left));
             }

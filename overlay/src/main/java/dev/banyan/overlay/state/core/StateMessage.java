@@ -110,6 +110,9 @@ public sealed interface StateMessage {
      */
     record Asked(long id, int wave, String topic, Value question, long atMostMillis, List<String> to)
             implements StateMessage {
+        /** A query whose topic starts with this travels only towards the root. Nodes of protocol version 4 pass it to all neighbours. */
+        public static final String TO_ROOT = "banyan.root.";
+
         public Asked {
             Entry.requireTable(topic);
             to = List.copyOf(to);

@@ -419,6 +419,42 @@ class StateCoreTest {
     }
 
     @Test
+    void aQueryReachesTheEndOfADeepTree() {
+        Member first = member("m0", 1);
+        Member last = first;
+        for (int i = 1; i < 100; i++) {
+            Member next = member("m" + i, 1);
+            connect(last, next);
+            last = next;
+        }
+        ask(first, 1000);
+        pass(SECOND / 2);
+        assertThat(first.heard).hasSize(101).endsWith("end");
+    }
+
+    @Test
+    void aQueryForTheRootTravelsOnlyUpwards() {
+        Member root = member("root", 1);
+        Member middle = member("middle", 1);
+        Member asking = member("asking", 1);
+        connect(root, middle);
+        connect(root, member("uncle", 1));
+        connect(middle, asking);
+        connect(middle, member("sibling", 1));
+        connect(asking, member("child", 1));
+        List<String> to = List.of("root");
+        String topic = StateMessage.Asked.TO_ROOT + "any";
+        int before = messages;
+
+        asking.core.ask(now, new StateMessage.Asked(7, topic, new Value(new byte[0]), 1000, to), to);
+        deliver();
+        pass(SECOND / 10);
+
+        assertThat(asking.heard).containsExactly("root", "end");
+        assertThat(messages - before).isEqualTo(4);
+    }
+
+    @Test
     void aLinkThatClosesIsNotWaitedFor() {
         Member first = member("a", 1);
         Member lost = member("b", 1);

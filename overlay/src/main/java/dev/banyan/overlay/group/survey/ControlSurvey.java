@@ -1,0 +1,43 @@
+package dev.banyan.overlay.group.survey;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.TreeSurvey;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.japi.function.Function;
+
+/**
+ * Asks the {@link SurveyResponder} of another core node over the control channel, which may open a connection. Each stage fails if the member does
+ * not respond within {@code timeout}. Only for core nodes; any thread.
+ */
+public record ControlSurvey(ControlSystem system, String group, Duration timeout) {
+    /** The member's position in the tree. */
+    public CompletionStage<TreeSurvey.Member> position(NodeId member) {
+        return this.<SurveyMail.Description>ask(member, SurveyMail.Describe::new)
+                .thenApply(Positions::of);
+    }
+
+    /** The number of members in the tree, including the root; 0 if the member is not a root. */
+    public CompletionStage<Integer> memberCount(NodeId root) {
+        return this.<SurveyMail.Description>ask(root, SurveyMail.Describe::new)
+                .thenApply(told -> told.parent().isEmpty() && told.attached() ? told.members() : 0);
+    }
+
+    /** The last change of the member's position; empty if it never had one. */
+    public CompletionStage<Optional<OverlayEvent>> lastChange(NodeId member) {
+        return this.<SurveyMail.Explained>ask(member, SurveyMail.Explain::new).thenApply(Explanation::event);
+    }
+
+    private <R> CompletionStage<R> ask(NodeId member, Function<ActorRef<R>, SurveyMail> request) {
+        ActorRef<SurveyMail> responder = ActorRefResolver.get(system.system())
+                .resolveActorRef(GroupAddress.describerPath(system.system().name(), group, member));
+        return AskPattern.ask(responder, request, timeout, system.scheduler());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.overlay.group.survey;
+
+import dev.banyan.overlay.TreeSurvey;
+import dev.banyan.overlay.link.LinkCounters;
+import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Describes a node's position in the tree. */
+public final class Positions {
+    private static final LinkCounters.PeerBytes NONE = new LinkCounters.PeerBytes(0, 0);
+
+    private Positions() {}
+
+    /** This node's position. On the group's event loop; the cost does not depend on the size of the subtree. */
+    public static TreeSurvey.Member of(NodeId self, Attachment tree, LinkCounters counters) {
+        return of(describe(self, tree, counters));
+    }
+
+    /** As {@link #of(NodeId, Attachment, LinkCounters)}, for the control channel. */
+    public static SurveyMail.Description describe(NodeId self, Attachment tree, LinkCounters counters) {
+        Map<String, LinkCounters.PeerBytes> bytes = counters.peers();
+        List<SurveyMail.Neighbour> neighbours = new ArrayList<>();
+        tree.parent().ifPresent(parent -> neighbours.add(neighbour(parent, false, tree, bytes)));
+        tree.children().forEach(child -> neighbours.add(neighbour(child, true, tree, bytes)));
+        return new SurveyMail.Description(
+                self,
+                tree.parent(),
+                tree.isAttached(),
+                tree.coordinateErrorP50(),
+                tree.slots(),
+                tree.subtreeSize() + 1,
+                neighbours);
+    }
+
+    private static SurveyMail.Neighbour neighbour(
+            NodeId node, boolean child, Attachment tree, Map<String, LinkCounters.PeerBytes> bytes) {
+        LinkCounters.PeerBytes traffic = bytes.getOrDefault(node.name(), NONE);
+        return new SurveyMail.Neighbour(node, child, tree.rttNanos(node), traffic.bytesSent(), traffic.bytesReceived());
+    }
+
+    static TreeSurvey.Member of(SurveyMail.Description d) {
+        List<TreeSurvey.Neighbour> neighbours = d.neighbours().stream()
+                .sorted(Comparator.comparing(SurveyMail.Neighbour::child)
+                        .thenComparing(n -> n.node().name()))
+                .map(n -> new TreeSurvey.Neighbour(
+                        n.node().name(), n.child(), Duration.ofNanos(n.rttNanos()), n.bytesSent(), n.bytesReceived()))
+                .toList();
+        return new TreeSurvey.Member(
+                d.self().name(),
+                d.parent().map(NodeId::name),
+                d.attached(),
+                d.coordinateErrorP50(),
+                d.fanOut(),
+                neighbours);
+    }
+}
