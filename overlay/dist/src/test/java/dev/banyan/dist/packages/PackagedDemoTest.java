@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every package runs the demo outside the checkout, which needs the jars of all modules. */
+/** Every package runs the demo outside the checkout, which needs the jars of all modules. For the archive with Java, see {@link RuntimeArchiveTest}. */
 @Tag("packages")
 @Tag("long")
 class PackagedDemoTest {
@@ -22,13 +22,8 @@ class PackagedDemoTest {
 
     @Test
     void theArchiveRunsTheDemo() throws Exception {
-        runDemoFrom(PackageContent.archive());
-    }
-
-    @Test
-    void theArchiveWithJavaRunsTheDemo() throws Exception {
-        assumeTrue(RuntimeArchiveTest.isMade(), "this JDK cannot link a runtime");
-        runDemoFrom(RuntimeArchiveTest.ARCHIVE);
+        run("tar", "xzf", PackageContent.archive().toString());
+        runDemo("banyan-" + BuildVersion.get() + "/banyan");
     }
 
     @Test
@@ -39,11 +34,6 @@ class PackagedDemoTest {
         Files.delete(directory.resolve("usr/share/banyan/conf"));
         Files.delete(directory.resolve("usr/share/banyan/classes"));
         runDemo("usr/bin/banyan");
-    }
-
-    private void runDemoFrom(Path archive) throws Exception {
-        run("tar", "xzf", archive.toString());
-        runDemo("banyan-" + BuildVersion.get() + "/banyan");
     }
 
     /** The demo exits with 0 only if every surviving node has verified the file. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -38,17 +38,18 @@ class RuntimeArchiveTest {
             """;
 
     @TempDir
-    Path directory;
+    static Path directory;
 
     private final List<Process> nodes = new ArrayList<>();
-    private String launcher;
+    private static String launcher;
 
     static boolean isMade() {
         return Files.exists(ARCHIVE);
     }
 
-    @BeforeEach
-    void unpack() throws Exception {
+    /** Once, because the first use of a package takes seconds to archive its classes. */
+    @BeforeAll
+    static void unpack() throws Exception {
         run("tar", "xzf", ARCHIVE.toAbsolutePath().toString());
         launcher = directory.resolve("banyan-" + BuildVersion.get() + "/banyan").toString();
     }
@@ -78,6 +79,12 @@ class RuntimeArchiveTest {
         assertThat(directory.resolve("received-node-2/file")).hasContent("content");
     }
 
+    /** The demo exits with 0 only if every surviving node has verified the file. */
+    @Test
+    void runsTheDemo() throws Exception {
+        run(launcher, "demo", "--nodes", "4");
+    }
+
     private Path start(String name, String seeds) throws IOException {
         Path config = Files.writeString(directory.resolve(name + ".conf"), """
                 banyan {
@@ -94,7 +101,7 @@ class RuntimeArchiveTest {
         return config;
     }
 
-    private String run(String... words) throws IOException, InterruptedException {
+    private static String run(String... words) throws IOException, InterruptedException {
         Process process = process("output", words);
         assertThat(process.waitFor(RUN.toSeconds(), TimeUnit.SECONDS)).isTrue();
         String said = Files.readString(directory.resolve("output"));
@@ -103,7 +110,7 @@ class RuntimeArchiveTest {
     }
 
     /** Where no Java but its own is known. */
-    private Process process(String output, String... words) throws IOException {
+    private static Process process(String output, String... words) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(words)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

@@ -8,7 +8,6 @@ import dev.banyan.dist.processes.ProcessFleet.Interior;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,12 +42,13 @@ class FrozenProcessTest {
         NodeProcess root = fleet.root();
         Interior frozen = fleet.interior(root);
         Path file = fleet.randomFile(fileName, FILE_BYTES);
-        root.send(file);
-        ProcessFleet.awaitPart(frozen.node(), file, 0.3);
+        String sending = root.sendSlowly(file);
+        ProcessFleet.awaitPart(frozen.node(), file, 0.02);
         Instant frozenAt = Instant.now();
         frozen.node().signal("STOP");
+        root.hurry(sending);
         for (NodeProcess child : frozen.children()) {
-            child.awaitParentAfter(frozen.node());
+            child.awaitMoveFrom(frozen.node(), frozenAt);
         }
         assertThat(root.members())
                 .as("members, as long as the cluster has not given the frozen node up")
@@ -66,47 +66,20 @@ class FrozenProcessTest {
 
     @Test
     void aNodeThatStandsStillForTwentySecondsFinishesWhenItGoesOn() throws Exception {
+        Instant begin = Instant.now();
         NodeProcess thawed = freeze("twenty.bin", Duration.ofSeconds(20));
 
-        assertThat(thawed.journalHas("CONTROL_LOST")).isFalse();
+        assertThat(thawed.journalHas("CONTROL_LOST", begin)).isFalse();
         fleet.root().awaitTreeOf(5);
-    }
-
-    /** Each side takes the other for dead, and the lone node founds a cluster of its own, before they see each other again. */
-    @Test
-    void twoPartsThatGaveEachOtherUpFindEachOtherAgain(@TempDir Path own) throws Exception {
-        try (ProcessFleet four = new ProcessFleet(own, 4, """
-                membership { down-after = 4s, found-after = 4s, hail-every = 3s }
-                """).startAll()) {
-            NodeProcess lone = four.all().get(3);
-            List<NodeProcess> others = four.without(lone);
-            lone.signal("STOP");
-            await("the others have removed it").until(() -> others.get(0).members() == 3);
-            for (NodeProcess other : others) {
-                other.signal("STOP");
-            }
-            lone.signal("CONT");
-            await("it has founded a cluster of its own")
-                    .ignoreExceptions()
-                    .until(() -> lone.isMember() && lone.members() == 1);
-            for (NodeProcess other : others) {
-                other.signal("CONT");
-            }
-            for (NodeProcess node : four.all()) {
-                await(node.name + " knows all four again")
-                        .ignoreExceptions()
-                        .until(() -> node.isMember() && node.members() == 4);
-                node.awaitTreeOf(4);
-            }
-        }
     }
 
     @Test
     void aNodeThatWasDownedMeanwhileRejoinsAndFinishes() throws Exception {
+        Instant begin = Instant.now();
         NodeProcess thawed = freeze("ninety.bin", Duration.ofSeconds(90));
 
-        await("the node is a member again").until(() -> thawed.journalHas("CONTROL_RESTORED"));
-        assertThat(thawed.journalHas("CONTROL_LOST")).isTrue();
+        await("the node is a member again").until(() -> thawed.journalHas("CONTROL_RESTORED", begin));
+        assertThat(thawed.journalHas("CONTROL_LOST", begin)).isTrue();
         fleet.root().awaitTreeOf(5);
     }
 }

@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -235,32 +237,35 @@ final class NodeProcess {
         await(name + " sees " + what).pollInterval(Duration.ofMillis(50)).until(() -> wanted.test(transfer(file)));
     }
 
-    /** What its journal says of how it came to its present parent. */
-    JsonNode lastParentChange() {
-        JsonNode last = null;
-        for (JsonNode entry : get("/v1/journal").path("entries")) {
-            last = entry.path("kind").asText().equals("PARENT_CHANGED") ? entry : last;
-        }
-        assertThat(last).as("a parent change in the journal of " + name).isNotNull();
-        return last;
-    }
-
-    /** Waits until it has another parent in place of that one, and returns since when by its journal. */
-    Instant awaitParentAfter(NodeProcess former) {
-        await(name + " has another parent than " + former.name)
+    /**
+     * Waits until it has left that parent. Earlier moves do not count, and later ones do not hide this one.
+     *
+     * @return the entry of its journal
+     */
+    JsonNode awaitMoveFrom(NodeProcess former, Instant since) {
+        return await(name + " has another parent than " + former.name)
                 .pollInterval(Duration.ofMillis(50))
-                .until(() -> lastParentChange().path("from").asText().equals(former.name));
-        return Instant.parse(lastParentChange().path("at").asText());
+                .until(
+                        () -> journal("PARENT_CHANGED", since)
+                                .filter(entry -> entry.path("from").asText().equals(former.name))
+                                .filter(entry -> !entry.path("to").asText().equals(former.name))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
-    /** Whether its journal has an entry of that kind. */
-    boolean journalHas(String kind) {
-        for (JsonNode entry : get("/v1/journal").path("entries")) {
-            if (entry.path("kind").asText().equals(kind)) {
-                return true;
-            }
-        }
-        return false;
+    /** Whether its journal has an entry of that kind from that time or later. */
+    boolean journalHas(String kind, Instant since) {
+        return journal(kind, since).findAny().isPresent();
+    }
+
+    private Stream<JsonNode> journal(String kind, Instant since) {
+        Instant earliest = since.truncatedTo(ChronoUnit.MILLIS);
+        return get("/v1/journal")
+                .path("entries")
+                .valueStream()
+                .filter(entry -> entry.path("kind").asText().equals(kind))
+                .filter(entry -> !Instant.parse(entry.path("at").asText()).isBefore(earliest));
     }
 
     /** Members of its cluster as it sees it, itself included. */

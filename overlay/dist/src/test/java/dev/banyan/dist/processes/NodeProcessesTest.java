@@ -66,11 +66,11 @@ class NodeProcessesTest {
         String sending = root.sendSlowly(file);
         ProcessFleet.awaitPart(victim.node(), file, 0.1);
 
+        Instant killedAt = Instant.now();
         victim.node().kill();
 
         for (NodeProcess child : victim.children()) {
-            child.awaitParentAfter(victim.node());
-            JsonNode change = child.lastParentChange();
+            JsonNode change = child.awaitMoveFrom(victim.node(), killedAt);
             assertThat(change.path("cause").asText()).as(child.output()).isEqualTo("PARENT_LOST");
             assertThat(change.path("to").isNull()).isFalse();
         }
@@ -188,7 +188,9 @@ class NodeProcessesTest {
 
         Duration slowest = Duration.ZERO;
         for (NodeProcess child : frozen.children()) {
-            Duration took = Duration.between(frozenAt, child.awaitParentAfter(frozen.node()));
+            JsonNode change = child.awaitMoveFrom(frozen.node(), frozenAt);
+            Duration took =
+                    Duration.between(frozenAt, Instant.parse(change.path("at").asText()));
             slowest = took.compareTo(slowest) > 0 ? took : slowest;
         }
         root.hurry(sending);
@@ -206,12 +208,13 @@ class NodeProcessesTest {
         NodeProcess root = fleet.root();
         Interior leaver = fleet.interior(root);
 
+        Instant toldAt = Instant.now();
         leaver.node().signal("TERM");
 
         assertThat(leaver.node().exitCode()).isZero();
         root.awaitTreeOf(4);
         for (NodeProcess child : leaver.children()) {
-            JsonNode change = child.lastParentChange();
+            JsonNode change = child.awaitMoveFrom(leaver.node(), toldAt);
             assertThat(change.path("cause").asText()).as(child.output()).isEqualTo("PARENT_LEFT");
             assertThat(change.path("detachedMillis").asDouble()).isZero();
         }
