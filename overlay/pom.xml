@@ -158,61 +158,73 @@
               <groups>measured</groups>
             </configuration>
           </execution>
-          <!-- What must also run on the Netty that an application may bring. -->
-          <execution>
-            <id>older-netty</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>older-netty</groups>
-              <forkCount>1</forkCount>
-              <classpathDependencyExcludes>
-                <exclude>io.netty:netty-buffer</exclude>
-                <exclude>io.netty:netty-codec-base</exclude>
-                <exclude>io.netty:netty-common</exclude>
-                <exclude>io.netty:netty-handler</exclude>
-                <exclude>io.netty:netty-resolver</exclude>
-                <exclude>io.netty:netty-tcnative-boringssl-static</exclude>
-                <exclude>io.netty:netty-tcnative-classes</exclude>
-                <exclude>io.netty:netty-transport</exclude>
-                <exclude>io.netty:netty-transport-classes-epoll</exclude>
-                <exclude>io.netty:netty-transport-native-epoll</exclude>
-                <exclude>io.netty:netty-transport-native-unix-common</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-handler</artifactId>
-                  <version>${older-netty.version}</version>
-                </dependency>
-                <dependency>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-transport-native-epoll</artifactId>
-                  <version>${older-netty.version}</version>
-                  <classifier>linux-x86_64</classifier>
-                </dependency>
-                <dependency>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-tcnative-boringssl-static</artifactId>
-                  <version>${older-netty.tcnative.version}</version>
-                  <classifier>linux-x86_64</classifier>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>io.netty</groupId>
-                      <artifactId>netty-tcnative-boringssl-static</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </dependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- Repeats the tests of links on the Netty version that an application may supply. -->
+              <execution>
+                <id>older-netty</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>older-netty</groups>
+                  <forkCount>1</forkCount>
+                  <classpathDependencyExcludes>
+                    <exclude>io.netty:netty-buffer</exclude>
+                    <exclude>io.netty:netty-codec-base</exclude>
+                    <exclude>io.netty:netty-common</exclude>
+                    <exclude>io.netty:netty-handler</exclude>
+                    <exclude>io.netty:netty-resolver</exclude>
+                    <exclude>io.netty:netty-tcnative-boringssl-static</exclude>
+                    <exclude>io.netty:netty-tcnative-classes</exclude>
+                    <exclude>io.netty:netty-transport</exclude>
+                    <exclude>io.netty:netty-transport-classes-epoll</exclude>
+                    <exclude>io.netty:netty-transport-native-epoll</exclude>
+                    <exclude>io.netty:netty-transport-native-unix-common</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-handler</artifactId>
+                      <version>${older-netty.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-transport-native-epoll</artifactId>
+                      <version>${older-netty.version}</version>
+                      <classifier>linux-x86_64</classifier>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-tcnative-boringssl-static</artifactId>
+                      <version>${older-netty.tcnative.version}</version>
+                      <classifier>linux-x86_64</classifier>
+                      <exclusions>
+                        <exclusion>
+                          <groupId>io.netty</groupId>
+                          <artifactId>netty-tcnative-boringssl-static</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Compares the public API with that of the release whose jars are in -Dbanyan.former. -->
     <profile>
       <id>released-api</id>

@@ -95,6 +95,25 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <!-- More JVMs than processors: the process tests spend minutes waiting for timeouts. -->
+                  <forkCount>3</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Quick builds compile no tests. -->
     <profile>
       <id>shared-tests</id>

@@ -54,6 +54,7 @@ class DocumentationTest {
     }
 
     @Test
+    @Tag("long")
     void theCompleteProgramSendsAFileAndAMessage() throws IOException, InterruptedException {
         String program = javaIn(EMBED).get(0);
         assertThat(program).startsWith("import ").contains("7350");

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,7 @@ class HooksTest {
     }
 
     @Test
+    @Tag("long")
     void endlessAndBinaryOutputIsCutAndAProgramThatDoesNotEndIsEndedWithItsChildren() throws Exception {
         begin(
                 Duration.ofMillis(600),

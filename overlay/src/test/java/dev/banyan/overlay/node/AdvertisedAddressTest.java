@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ class AdvertisedAddressTest {
     }
 
     @Test
+    @Tag("long")
     void nodesMeetAtIpv6AddressesHoweverTheyAreWritten() throws Exception {
         assumeTrue(hasIpv6(), "no IPv6 on this machine");
         try (Nodes nodes = new Nodes(directory)) {

@@ -21,10 +21,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link OriginScenario}s with a real web server, and one real node for each client. {@code -Dbanyan.seeds} sets their number. */
+@Tag("long")
 class DownloadScenariosOnNodesTest {
     private static final List<String> NAMES = List.of("a", "b");
     private static final int CONCURRENT = 20;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class LaterVersionTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void nodesOfTwoVersionsAreOneGroup() throws Exception {
         try (LaterVersion versions = new LaterVersion();
                 Nodes nodes = new Nodes(directory)) {

@@ -176,6 +176,7 @@ class TopicNodesTest {
     }
 
     @Test
+    @Tag("long")
     void whoComesLateGetsAllThatIsKeptInOrder() {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s)) {
             Nodes.Party party = nodes.party("live", "a", "b");

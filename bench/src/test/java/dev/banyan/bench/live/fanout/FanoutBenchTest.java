@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FanoutBenchTest {
@@ -40,6 +41,7 @@ class FanoutBenchTest {
     }
 
     @Test
+    @Tag("long")
     void measuresWhoIsThereAndTellsWhyTheOthersAreLeftOut() {
         // The systems that Banyan is compared with are no part of the build that tests run in.
         FanoutReport report = new FanoutBench(brief(Contestant.TCP_TREE, Contestant.NATS), watcher).run();

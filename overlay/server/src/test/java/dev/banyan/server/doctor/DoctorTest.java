@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,6 +157,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("long")
     void namesWhichNodeRejectsTheCertificateOfAnotherAuthority() throws Exception {
         TestAuthority ours = new TestAuthority(directory, "ours");
         TestAuthority theirs = new TestAuthority(directory, "theirs");

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class AdminDirectoriesTest {
 
     /** A million names take longer to read than an idle connection lasts. */
     @Test
+    @Tag("long")
     void theConnectionStaysOpenUntilAllNamesAreReadAndThenSaysWhatIsWrong() throws Exception {
         CompletableFuture<SendReport> begun = new CompletableFuture<>();
         node.backend.send = begun::join;

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +92,7 @@ class AdminSendTest {
     }
 
     @Test
+    @Tag("long")
     void contentMayTakeLongerToComeThanAConnectionMayBeIdle() throws Exception {
         // A connection counts as idle after 4 s here.
         AdminSettings settings = new AdminSettings(

@@ -25,6 +25,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class AdminTopicsTest {
     }
 
     @Test
+    @Tag("long")
     void aQuietSubscriptionOutlivesTheIdleTime() throws Exception {
         // A connection counts as idle after 4 s here.
         AdminSettings settings = new AdminSettings(
