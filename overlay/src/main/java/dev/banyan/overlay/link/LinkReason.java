@@ -98,7 +98,7 @@ public enum LinkReason {
     }
 
     /** Whether an end of the connection has not proved that it belongs to the cluster, or speaks TLS where the other does not. */
-    boolean isDistrust() {
+    public boolean isDistrust() {
         return switch (this) {
             case TLS_REQUEST, NOT_TLS, TLS_FAILED, WRONG_CERTIFICATE -> true;
             default -> false;

@@ -19,13 +19,13 @@ public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) 
         }
         EdgeSettings settings = new EdgeSettings(
                 role.equals("edge"),
-                NodeSettings.addresses(banyan, "edge-seeds", 7351),
+                NodeSettings.addresses(banyan, "edge-seeds", 7360),
                 banyan.section("link").flag("inbound"));
         if (settings.isEdge() && settings.seeds().isEmpty()) {
             throw banyan.bad(
                     "edge-seeds",
                     "must not be empty when banyan.role is edge; list the link addresses (banyan.link.port) of the"
-                            + " core nodes, such as [\"10.0.0.7:7351\"]");
+                            + " core nodes, such as [\"10.0.0.7:7360\"]");
         }
         if (!settings.isEdge() && !settings.inbound()) {
             throw banyan.section("link")

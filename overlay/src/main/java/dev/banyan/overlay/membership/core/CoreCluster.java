@@ -1,4 +1,4 @@
-package dev.banyan.overlay.membership;
+package dev.banyan.overlay.membership.core;
 
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
@@ -20,10 +20,13 @@ public interface CoreCluster {
     /** Whether edge nodes have been admitted to the cluster. */
     boolean hasEdges();
 
+    /** Returns why edge nodes must wait, as a message for their operator, such as the names of nodes that must be upgraded first. */
+    Optional<String> edgeObstacle();
+
     /**
-     * Admits an edge node if that is possible now; {@link #hasEdges} is true from then on.
+     * Admits an edge node if there is no obstacle; {@link #hasEdges} is true from then on.
      *
-     * @return why the edge node must wait, as a message for its operator, such as the names of nodes that must be upgraded first
+     * @return the {@link #edgeObstacle}, if any
      */
     Optional<String> admitEdge();
 }

@@ -1,0 +1,48 @@
+package dev.banyan.overlay.mail.core;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Randomised exponential back-off for peers whose last dial failed. */
+final class DialBackoff {
+    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Up to 8 s, so that a healed partition is noticed soon. */
+    private static final int DOUBLINGS_MAX = 5;
+
+    private static final int PEERS_MAX = 256;
+
+    private record Failure(long incarnation, int doublings, long untilNanos) {}
+
+    private final RandomGenerator random;
+
+    /** The oldest first. */
+    private final Map<Route, Failure> failures = new LinkedHashMap<>();
+
+    DialBackoff(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /** Whether the peer may be dialled now. One that has restarted since the failure may. */
+    boolean allows(long nowNanos, Route route, long incarnation) {
+        Failure failure = failures.get(route);
+        return failure == null || nowNanos >= failure.untilNanos() || incarnation > failure.incarnation();
+    }
+
+    void failed(long nowNanos, Route route, long incarnation) {
+        Failure before = failures.remove(route);
+        int doublings = before == null ? 0 : Math.min(DOUBLINGS_MAX, before.doublings() + 1);
+        long wait = FIRST_NANOS << doublings;
+        long newest = before == null ? incarnation : Math.max(incarnation, before.incarnation());
+        failures.put(route, new Failure(newest, doublings, nowNanos + wait / 2 + random.nextLong(wait / 2)));
+        if (failures.size() > PEERS_MAX) {
+            failures.remove(failures.keySet().iterator().next());
+        }
+    }
+
+    void reached(Route route) {
+        failures.remove(route);
+    }
+}

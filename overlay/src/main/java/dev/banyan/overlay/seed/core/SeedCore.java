@@ -1,0 +1,280 @@
+package dev.banyan.overlay.seed.core;
+
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
+ * responds to other nodes from its {@link NoticeBoard} and its own contacts. Roots that announce themselves to the same seed learn of each other,
+ * so that their trees merge. A core node sends nothing until edge nodes have been admitted to its cluster.
+ *
+ * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Time is monotonic and never decreases.
+ */
+public final class SeedCore {
+    /** Executes the core's effects. Must not call the core. */
+    public interface Actions {
+        /** Sends to whichever node listens at that link address; {@link SeedCore#unreachable} reports a failure. */
+        void ask(String address, SeedMessage message);
+
+        /** Responds over the link on which the request arrived. */
+        void respond(NodeId to, SeedMessage message);
+
+        /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
+        void introduced(String group, List<NodeId> members);
+
+        /** Saves link addresses for the node's next start. */
+        void remember(List<String> addresses);
+
+        /** Logs a warning, which follows the node's name. */
+        void warn(String message);
+    }
+
+    /**
+     * What a node knows when it starts.
+     *
+     * @param linkAddress its own, which it never asks
+     * @param seeds the configured link addresses; empty for a core node
+     * @param remembered see {@link Actions#remember}
+     * @param cluster empty for an edge node
+     */
+    public record Start(
+            String linkAddress, List<String> seeds, List<String> remembered, Optional<CoreCluster> cluster) {}
+
+    /** When an edge node asks again after a core node could not admit it. */
+    private static final long NOT_ADMITTED_MILLIS = 2_000;
+
+    private final String linkAddress;
+    private final List<String> seeds;
+    private final Optional<CoreCluster> cluster;
+    private final RandomGenerator random;
+    private final Actions actions;
+    private final NoticeBoard board = new NoticeBoard();
+    private final RememberedContacts remembered;
+    private final SeedObstacles obstacles;
+    private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
+
+    /** On an edge node: the core nodes that a seed has named last. */
+    private List<CoreCluster.Core> namedCores = List.of();
+
+    private long sequence;
+
+    /** Creates the core of a node that is in no group. */
+    public SeedCore(Start start, RandomGenerator random, Actions actions) {
+        this.linkAddress = start.linkAddress();
+        this.seeds = start.seeds().stream()
+                .filter(seed -> !seed.equals(linkAddress))
+                .distinct()
+                .toList();
+        this.cluster = start.cluster();
+        this.random = random;
+        this.actions = actions;
+        this.remembered = new RememberedContacts(start.remembered());
+        this.obstacles = new SeedObstacles(seeds);
+    }
+
+    /** This node joins a group, or rejoins it with a new incarnation. */
+    public void joined(long nowNanos, String group, NodeId self) {
+        searches.put(group, new SeedSearch(nowNanos, self, random));
+        tick(nowNanos);
+    }
+
+    /** This node's position in a group's tree has changed. */
+    public void treeChanged(long nowNanos, String group, TreeEvent event) {
+        SeedSearch search = searches.get(group);
+        if (event instanceof TreeEvent.Left) {
+            searches.remove(group);
+        } else if (search != null) {
+            search.treeChanged(nowNanos, event);
+        }
+        tick(nowNanos);
+    }
+
+    /** The contacts of a group have changed; oldest first. */
+    public void contactsChanged(long nowNanos, String group, List<NodeId> contacts) {
+        SeedSearch search = searches.get(group);
+        if (search != null) {
+            search.contacts(contacts);
+            remembered.seen(
+                    nowNanos,
+                    contacts.stream()
+                            .filter(contact -> contact.isEdge() && contact.isDialable())
+                            .map(NodeId::displayAddress)
+                            .filter(address -> !address.equals(linkAddress))
+                            .toList());
+        }
+    }
+
+    /** A message has arrived from a node whose name the link has verified. */
+    public void received(long nowNanos, NodeId from, SeedMessage message) {
+        if (message instanceof SeedMessage.Introduce request) {
+            introduce(nowNanos, from, request);
+        } else if (message instanceof SeedMessage.Check check) {
+            actions.respond(
+                    from,
+                    cluster.flatMap(CoreCluster::edgeObstacle)
+                            .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
+                            .orElseGet(() -> new SeedMessage.Introduction(check.sequence(), List.of(), cores())));
+        } else if (message instanceof SeedMessage.Introduction response) {
+            searches.forEach((group, search) -> search.takeRequest(response.sequence())
+                    .ifPresent(address -> {
+                        obstacles.answered(address);
+                        learn(response.cores());
+                        named(nowNanos, group, search, response.members());
+                    }));
+        } else if (message instanceof SeedMessage.RetryLater response) {
+            searches.values()
+                    .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
+                        boolean busy = response.reason().isEmpty();
+                        obstacles.failed(nowNanos, address, busy ? "busy" : response.reason(), !busy);
+                        search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
+                    }));
+        }
+        tick(nowNanos);
+    }
+
+    /**
+     * No link to an address could be opened.
+     *
+     * @param refusal whether a node there has rejected this one, so that retrying alone will not help
+     */
+    public void unreachable(long nowNanos, String address, String cause, boolean refusal) {
+        obstacles.failed(nowNanos, address, cause, refusal);
+        searches.values().forEach(search -> search.unreachable(nowNanos, address));
+        tick(nowNanos);
+    }
+
+    /** When the core needs a {@link #tick} at the latest, or {@link dev.banyan.tree.protocol.TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        long next = Math.min(remembered.nextWakeNanos(), obstacles.nextWakeNanos());
+        for (SeedSearch search : searches.values()) {
+            next = Math.min(next, search.nextWakeNanos());
+        }
+        return next;
+    }
+
+    /** Does what is due. */
+    public void tick(long nowNanos) {
+        searches.forEach((group, search) -> {
+            if (search.nextWakeNanos() <= nowNanos) {
+                advance(nowNanos, group, search);
+            }
+        });
+        remembered.takeDue(nowNanos).ifPresent(actions::remember);
+        obstacles.waiting(
+                nowNanos, cluster.isEmpty() && searches.values().stream().anyMatch(SeedSearch::isWaiting));
+        if (obstacles.takeWarningDue(nowNanos)) {
+            actions.warn(obstacles.description(nowNanos));
+        }
+    }
+
+    /** Describes what an edge node is waiting for; empty if it has been introduced to all its groups. */
+    public String waitsFor(long nowNanos) {
+        return obstacles.description(nowNanos);
+    }
+
+    /** Returns the reasons if an edge node is waiting and every seed refuses it. */
+    public Optional<String> refusal() {
+        return obstacles.refusal();
+    }
+
+    /** Returns the link address of a core node, if it is known. */
+    public Optional<String> linkAddressOf(NodeId core) {
+        return cores().stream()
+                .filter(known -> known.controlAddress().equals(core.address()))
+                .map(CoreCluster.Core::linkAddress)
+                .findFirst();
+    }
+
+    private void advance(long nowNanos, String group, SeedSearch search) {
+        if (search.takeFounding(nowNanos)) {
+            actions.introduced(group, List.of());
+        }
+        boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
+        List<String> first = active ? seedsAndCores() : List.of();
+        List<String> others = remembered.addresses().stream()
+                .filter(address -> active && !first.contains(address))
+                .toList();
+        for (String address : search.takeDue(nowNanos, first, others)) {
+            search.asked(++sequence, address);
+            List<NodeId> members = search.isRoot() ? limited(search.contacts().stream()) : List.of();
+            actions.ask(
+                    address,
+                    new SeedMessage.Introduce(sequence, group, search.self().incarnation(), search.isRoot(), members));
+        }
+    }
+
+    private List<String> seedsAndCores() {
+        return Stream.concat(seeds.stream(), cores().stream().map(CoreCluster.Core::linkAddress))
+                .filter(address -> !address.equals(linkAddress))
+                .distinct()
+                .toList();
+    }
+
+    private void introduce(long nowNanos, NodeId from, SeedMessage.Introduce request) {
+        Optional<String> obstacle = from.isEdge() ? cluster.flatMap(CoreCluster::admitEdge) : Optional.empty();
+        if (obstacle.isPresent()) {
+            actions.respond(from, new SeedMessage.RetryLater(request.sequence(), NOT_ADMITTED_MILLIS, obstacle.get()));
+            return;
+        }
+        OptionalLong waitNanos = request.root() ? OptionalLong.empty() : board.defer(nowNanos);
+        if (waitNanos.isPresent()) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(waitNanos.getAsLong());
+            actions.respond(from, new SeedMessage.RetryLater(request.sequence(), millis, ""));
+            return;
+        }
+        String group = request.group();
+        SeedSearch own = searches.get(group);
+        List<NodeId> members = new ArrayList<>();
+        if (own != null) {
+            members.add(own.self());
+        }
+        members.addAll(board.members(nowNanos, group));
+        if (own != null) {
+            members.addAll(own.contacts());
+        }
+        members.removeIf(member -> !member.isDialable() || member.name().equals(from.name()));
+        actions.respond(from, new SeedMessage.Introduction(request.sequence(), limited(members.stream()), cores()));
+        if (from.isDialable()) {
+            post(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
+        }
+    }
+
+    private void post(long nowNanos, NodeId sender, SeedMessage.Introduce request) {
+        if (request.root()) {
+            board.root(nowNanos, request.group(), sender, request.members());
+        } else {
+            board.newcomer(nowNanos, request.group(), sender);
+        }
+        SeedSearch own = searches.get(request.group());
+        if (own != null && (own.isWaiting() || (own.isRoot() && request.root()))) {
+            named(nowNanos, request.group(), own, List.of(sender));
+        }
+    }
+
+    private void named(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
+        search.named(nowNanos, members).ifPresent(all -> actions.introduced(group, all));
+    }
+
+    private void learn(List<CoreCluster.Core> cores) {
+        if (cluster.isEmpty() && !cores.isEmpty()) {
+            namedCores = cores;
+        }
+    }
+
+    private List<CoreCluster.Core> cores() {
+        return cluster.map(known -> limited(known.cores().stream())).orElse(namedCores);
+    }
+
+    private static <T> List<T> limited(Stream<T> all) {
+        return all.distinct().limit(SeedMessage.LIST_MAX).toList();
+    }
+}

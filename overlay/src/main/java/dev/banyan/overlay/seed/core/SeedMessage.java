@@ -1,0 +1,68 @@
+package dev.banyan.overlay.seed.core;
+
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+
+/** The messages between a node that looks for a group and a seed. Every node can act as a seed. Constructors reject values beyond the bounds. */
+public sealed interface SeedMessage {
+    /** Maximum length of each list in a message. */
+    int LIST_MAX = 64;
+
+    /**
+     * Asks for members of a group. A root also announces its tree this way.
+     *
+     * @param sequence repeated in the response
+     * @param incarnation of the sender in that group
+     * @param root whether the sender is the root of a tree
+     * @param members some members of that tree; empty unless {@code root}
+     */
+    record Introduce(long sequence, String group, long incarnation, boolean root, List<NodeId> members)
+            implements SeedMessage {
+        public Introduce {
+            if (!Names.SIMPLE.matcher(group).matches() || incarnation < 0) {
+                throw new IllegalArgumentException("invalid group name or incarnation");
+            }
+            members = bounded(members);
+        }
+    }
+
+    /** Asks whether an edge node would be admitted. The seed responds as to {@link Introduce}, but records nothing. */
+    record Check(long sequence) implements SeedMessage {}
+
+    /**
+     * Names members of the group.
+     *
+     * @param members hints, in no order; empty if the seed knows none
+     * @param cores the core nodes that the seed knows
+     */
+    record Introduction(long sequence, List<NodeId> members, List<CoreCluster.Core> cores) implements SeedMessage {
+        public Introduction {
+            members = bounded(members);
+            cores = bounded(cores);
+        }
+    }
+
+    /**
+     * Defers a request.
+     *
+     * @param millis when to ask again
+     * @param reason why the seed admits no edge nodes now; empty if it is only busy
+     */
+    record RetryLater(long sequence, long millis, String reason) implements SeedMessage {
+        private static final int REASON_CHARS_MAX = 900;
+
+        public RetryLater {
+            reason = reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))
+                    .replaceAll("\\p{Cc}", "?");
+        }
+    }
+
+    private static <T> List<T> bounded(List<T> list) {
+        if (list.size() > LIST_MAX) {
+            throw new IllegalArgumentException(list.size() + " entries; at most " + LIST_MAX + " are allowed");
+        }
+        return List.copyOf(list);
+    }
+}

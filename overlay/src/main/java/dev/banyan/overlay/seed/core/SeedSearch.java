@@ -1,0 +1,231 @@
+package dev.banyan.overlay.seed.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides whom this node asks for the members of one group, and when. A member without a parent asks a few addresses at a time, with a
+ * randomised exponential back-off. A root announces itself periodically. An attached member sends nothing.
+ */
+final class SeedSearch {
+    static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int DOUBLINGS_MAX = 6;
+
+    /** How long a member searches among its contacts before it asks for others. */
+    private static final long CONTACTS_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** How long a node that was told of no members waits for the other seeds before it founds the tree. */
+    private static final long FOUNDING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int ASKED_AT_ONCE = 3;
+
+    /** Covers the recommended number of core nodes; a root announces itself to further ones in turn. */
+    private static final int ANNOUNCED_AT_ONCE = 7;
+
+    /** Requests whose responses are still accepted. */
+    private static final int UNANSWERED_MAX = 16;
+
+    private enum Position {
+        SEARCHING,
+        ATTACHED,
+        ROOT
+    }
+
+    private final NodeId self;
+    private final RandomGenerator random;
+
+    /** The addresses that were asked, by sequence number, oldest first. */
+    private final Map<Long, String> unanswered = new LinkedHashMap<>();
+
+    /** The members that the responses of the current round have named. */
+    private final Set<NodeId> named = new LinkedHashSet<>();
+
+    private List<NodeId> contacts = List.of();
+    private Position position = Position.SEARCHING;
+    private boolean introduced;
+    private boolean answeredInRound;
+    private int round;
+    private int seedTurn;
+    private int otherTurn;
+    private long askNanos;
+    private long foundNanos = TreeProtocol.NEVER;
+
+    SeedSearch(long nowNanos, NodeId self, RandomGenerator random) {
+        this.self = self;
+        this.random = random;
+        this.askNanos = nowNanos;
+        this.seedTurn = random.nextInt(SeedMessage.LIST_MAX);
+        this.otherTurn = random.nextInt(SeedMessage.LIST_MAX);
+    }
+
+    NodeId self() {
+        return self;
+    }
+
+    boolean isRoot() {
+        return position == Position.ROOT;
+    }
+
+    /** Whether this node has neither a position in the tree nor an introduction. */
+    boolean isWaiting() {
+        return !introduced && position == Position.SEARCHING;
+    }
+
+    /** The group's contacts, oldest first. */
+    List<NodeId> contacts() {
+        return contacts;
+    }
+
+    void contacts(List<NodeId> oldestFirst) {
+        contacts = oldestFirst;
+    }
+
+    void treeChanged(long nowNanos, TreeEvent event) {
+        if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
+            move(Position.ATTACHED, TreeProtocol.NEVER);
+        } else if (event instanceof TreeEvent.RootChanged changed
+                && changed.root().equals(self)) {
+            move(Position.ROOT, nowNanos);
+        } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
+            move(Position.SEARCHING, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+        }
+    }
+
+    private void move(Position to, long nextAskNanos) {
+        position = to;
+        introduced = true;
+        round = 0;
+        askNanos = nextAskNanos;
+        foundNanos = TreeProtocol.NEVER;
+    }
+
+    long nextWakeNanos() {
+        return Math.min(askNanos, foundNanos);
+    }
+
+    /**
+     * Returns the addresses to ask now, if a round is due.
+     *
+     * @param seeds the configured seeds and the core nodes
+     * @param others remembered members
+     */
+    List<String> takeDue(long nowNanos, List<String> seeds, List<String> others) {
+        if (nowNanos < askNanos) {
+            return List.of();
+        }
+        int fromSeeds;
+        int fromOthers;
+        if (isRoot()) {
+            fromSeeds = ANNOUNCED_AT_ONCE;
+            fromOthers = 1;
+            // The first announcements follow each other quickly: after a simultaneous start there are many trees.
+            askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(backOffNanos() * 4));
+        } else {
+            fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
+            fromOthers = ASKED_AT_ONCE - fromSeeds;
+            askNanos = nowNanos + randomised(backOffNanos());
+        }
+        round = Math.min(round + 1, DOUBLINGS_MAX);
+        answeredInRound = false;
+        named.clear();
+        List<String> due = new ArrayList<>();
+        for (int i = 0; i < Math.min(fromSeeds, seeds.size()); i++) {
+            due.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
+        }
+        for (int i = 0; i < Math.min(fromOthers, others.size()); i++) {
+            due.add(others.get(Math.floorMod(otherTurn++, others.size())));
+        }
+        return due;
+    }
+
+    private long backOffNanos() {
+        return Math.min(WAIT_MAX_NANOS, FIRST_WAIT_NANOS << round);
+    }
+
+    /** Between half of that time and all of it. */
+    private long randomised(long nanos) {
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
+    }
+
+    void asked(long sequence, String address) {
+        unanswered.put(sequence, address);
+        if (unanswered.size() > UNANSWERED_MAX) {
+            unanswered.remove(unanswered.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the address that was asked, if this search is waiting for that response. */
+    Optional<String> takeRequest(long sequence) {
+        return Optional.ofNullable(unanswered.remove(sequence));
+    }
+
+    void unreachable(long nowNanos, String address) {
+        unanswered.values().removeIf(address::equals);
+        foundIfAllAnswered(nowNanos);
+    }
+
+    /** A seed is busy, or admits no edge nodes yet. */
+    void deferred(long nowNanos, long waitNanos) {
+        if (position == Position.SEARCHING && !answeredInRound) {
+            long wait = Math.max(FIRST_WAIT_NANOS, Math.min(waitNanos, WAIT_MAX_NANOS));
+            askNanos = nowNanos + wait + random.nextLong(wait / 4);
+        }
+    }
+
+    /** A node has named members. Returns all that were named in this round, if the group must be told. */
+    Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
+        answeredInRound = true;
+        int before = named.size();
+        for (NodeId member : members) {
+            if (member.isDialable() && !member.name().equals(self.name()) && named.size() < SeedMessage.LIST_MAX) {
+                named.add(member);
+            }
+        }
+        if (named.isEmpty() && isWaiting() && self.isDialable()) {
+            // A seed that has just restarted knows nobody, while the others may.
+            foundNanos = Math.min(foundNanos, nowNanos + FOUNDING_PATIENCE_NANOS);
+            foundIfAllAnswered(nowNanos);
+        }
+        if (named.size() == before) {
+            return Optional.empty();
+        }
+        introduce(nowNanos);
+        return Optional.of(List.copyOf(named));
+    }
+
+    private void foundIfAllAnswered(long nowNanos) {
+        if (foundNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
+            foundNanos = nowNanos;
+        }
+    }
+
+    /** Whether the node founds the tree now, because its seeds know no members. */
+    boolean takeFounding(long nowNanos) {
+        if (nowNanos < foundNanos) {
+            return false;
+        }
+        introduce(nowNanos);
+        return true;
+    }
+
+    private void introduce(long nowNanos) {
+        introduced = true;
+        foundNanos = TreeProtocol.NEVER;
+        if (position == Position.SEARCHING) {
+            askNanos = Math.max(askNanos, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+        }
+    }
+}
