@@ -16,6 +16,7 @@ import java.util.Optional;
  *   <li>{@code TOOK_OVER}: the node displaced {@code other}, which became its child.
  *   <li>{@code EXCHANGED}: the node swapped positions with {@code other}.
  *   <li>{@code ADVISED}: another member recommended the parent.
+ *   <li>{@code SPREAD}: the node only dials out, and chose among the nearby members by their free outbound slots.
  * </ul>
  *
  * <p>For a root, it is one of:

@@ -20,34 +20,48 @@ final class Admission {
         this.children = parts.children;
     }
 
-    Position position() {
+    /** This node's position, with the free slots that the asker may take. */
+    Position position(NodeId asker) {
         boolean open = !parts.departure.isLeaving();
         return new Position(
                 Optional.ofNullable(place.root()),
                 place.isAttached(),
                 place.delayNanos(),
-                open ? children.freeSlots() : 0,
-                open ? children.freeOrphanSlots() : 0,
+                open ? freeSlots(asker, Urgency.JOIN) : 0,
+                open ? freeSlots(asker, Urgency.ORPHAN) : 0,
                 parts.vivaldi.coordinate());
+    }
+
+    private int freeSlots(NodeId asker, Urgency urgency) {
+        if (!asker.isDialable()) {
+            return children.freeOutboundSlots();
+        }
+        return urgency == Urgency.ORPHAN ? children.freeOrphanSlots() : children.freeSlots();
     }
 
     void answer(NodeId from, AttachRequest request) {
         Optional<Refusal> refusal = refusal(from, request);
         if (refusal.isPresent()) {
-            context.send(from, new AttachMessage.AttachRefused(request.sequence(), refusal.get(), position()));
+            context.send(from, new AttachMessage.AttachRefused(request.sequence(), refusal.get(), position(from)));
         } else if (mayReserve(from, request)) {
             accept(from, request);
+        } else if (!from.isDialable()) {
+            redirect(from, request);
         } else if (replacesLostParent(from, request) || parts.handover.begin(from, request)) {
             // It has its answer, or that follows when the child has left its slot, or has not in time.
             return;
-        } else if (children.count() == 0) {
+        } else if (children.dialable().isEmpty()) {
             // All slots are reserved for others who are on their way; there is nobody to redirect to yet.
-            context.send(from, new AttachMessage.AttachRefused(request.sequence(), Refusal.MOVING, position()));
+            context.send(from, new AttachMessage.AttachRefused(request.sequence(), Refusal.MOVING, position(from)));
         } else {
-            context.send(
-                    from,
-                    new AttachMessage.AttachRedirected(request.sequence(), position(), children.hints(parts.roster)));
+            redirect(from, request);
         }
+    }
+
+    private void redirect(NodeId from, AttachRequest request) {
+        context.send(
+                from,
+                new AttachMessage.AttachRedirected(request.sequence(), position(from), children.hints(parts.roster)));
     }
 
     /** A slot for who asks with the dial; empty if it is not free at once, or the asker must hear more than yes or no. */
@@ -71,7 +85,7 @@ final class Admission {
         context.send(
                 from,
                 new AttachMessage.AttachAccepted(
-                        request.sequence(), reservation.number(), context.self.dataAddress(), position()));
+                        request.sequence(), reservation.number(), context.self.dataAddress(), position(from)));
     }
 
     private Optional<Refusal> refusal(NodeId from, AttachRequest request) {
@@ -148,10 +162,10 @@ final class Admission {
             return true;
         }
         Optional<NodeId> moves = request.movesUnderSender();
-        if (moves.isPresent()) {
+        if (moves.isPresent() && from.isDialable()) {
             Child displaced = children.get(moves.get());
             return displaced != null && !parts.improvement.isBeingMoved(displaced) && children.freeOrphanSlots() > 0;
         }
-        return (request.urgency() == Urgency.ORPHAN ? children.freeOrphanSlots() : children.freeSlots()) > 0;
+        return freeSlots(from, request.urgency()) > 0;
     }
 }

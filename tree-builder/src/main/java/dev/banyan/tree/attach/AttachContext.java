@@ -10,7 +10,9 @@ import java.util.random.RandomGenerator;
 
 /** What the parts of one attachment machine share: who it is, the time of the input at hand, the effects so far. */
 final class AttachContext {
-    final Member self;
+    /** Changes only when {@link Reachability} finds that nobody can connect to this node. */
+    Member self;
+
     final AttachSettings settings;
     final RandomGenerator random;
     private long nowNanos;

@@ -2,6 +2,7 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Member;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,8 +32,9 @@ final class AttachParts {
     final Improvement improvement;
     final Admission admission;
     final Handover handover;
+    final Reachability reachability;
 
-    AttachParts(Member self, AttachSettings settings, RandomGenerator random) {
+    AttachParts(Member self, AttachSettings settings, RandomGenerator random, BooleanSupplier hasBeenDialled) {
         context = new AttachContext(self, settings, random);
         place = new Place(context);
         children = new Children(context);
@@ -48,7 +50,7 @@ final class AttachParts {
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));
         ParentChoice choice = new ParentChoice(context, table, cost, takeover);
-        Reasons reasons = new Reasons(table, cost);
+        Reasons reasons = new Reasons(self.id(), table, cost);
         search = new ParentSearch(context, place, table, choice, reasons, probes, new SearchSurroundings(this));
         departure = new Departure(this);
         changes = new PlaceChanges(this);
@@ -56,5 +58,6 @@ final class AttachParts {
         improvement = new Improvement(this);
         admission = new Admission(this);
         handover = new Handover(this);
+        reachability = new Reachability(this, hasBeenDialled);
     }
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
  * Settings of the attachment machine, {@code banyan.tree.attach}; {@link #from} gives the reasons for its values.
  *
  * @param orphanSlots slots that only orphans and displacements may take; ignored below a fan-out of 3
+ * @param outboundSlots most children that cannot be dialled, in addition to the fan-out
  * @param beaconInterval between two beacons of the root
  * @param beaconTimeout a member whose last beacon is older is not attached
  * @param depthPatience how much longer a member waits for a beacon for each level below the first; half the beacon timeout at most
@@ -45,6 +46,7 @@ import java.time.Duration;
  */
 public record AttachSettings(
         int orphanSlots,
+        int outboundSlots,
         Duration beaconInterval,
         Duration beaconTimeout,
         Duration depthPatience,
@@ -85,6 +87,7 @@ public record AttachSettings(
                 // Each would lower the fan-out of the tree by one, which costs 6 % of delay at a fan-out of 4 and
                 // hardly speeds up repair.
                 s.intBetween(0, 8, "orphan-slots", 0),
+                s.intBetween(0, 1024, "outbound-slots"),
                 // A beacon costs some 30 bytes per member.
                 s.positiveDuration("beacon-interval", Duration.ofMillis(200)),
                 s.positiveDuration("beacon-timeout", Duration.ofSeconds(1)),

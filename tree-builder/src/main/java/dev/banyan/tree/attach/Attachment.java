@@ -14,6 +14,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,16 @@ public final class Attachment implements TreeProtocol {
      * @param random jitter only; seeded by the host
      */
     public Attachment(Member self, AttachSettings settings, RandomGenerator random) {
-        this.parts = new AttachParts(self, settings, random);
+        this(self, settings, random, () -> true);
+    }
+
+    /**
+     * For a node that may be unreachable although it advertises a link port.
+     *
+     * @param hasBeenDialled whether the node has ever accepted a connection on that port
+     */
+    public Attachment(Member self, AttachSettings settings, RandomGenerator random, BooleanSupplier hasBeenDialled) {
+        this.parts = new AttachParts(self, settings, random, hasBeenDialled);
         this.inputs = new HostInputs(parts);
     }
 
@@ -59,7 +69,7 @@ public final class Attachment implements TreeProtocol {
         if (!inputs.isStarted()) {
             return;
         }
-        parts.children.expireReservations();
+        parts.reachability.reservationsLapsed(parts.children.expireReservations());
         parts.handover.tick();
         parts.search.tick();
         parts.claims.tick();
@@ -182,9 +192,14 @@ public final class Attachment implements TreeProtocol {
         return parts.context.self.slots();
     }
 
-    /** Slots in use: children and reservations; never more than the member's slots. */
+    /** Slots in use by children that can be dialled, and their reservations; never more than the member's slots. */
     public int usedSlots() {
         return parts.children.used();
+    }
+
+    /** Slots in use by children that only dial out, and their reservations; never more than {@link AttachSettings#outboundSlots}. */
+    public int usedOutboundSlots() {
+        return parts.children.usedOutbound();
     }
 
     /** Measured round trip time to a tree neighbour in nanoseconds; 0 if unknown. */

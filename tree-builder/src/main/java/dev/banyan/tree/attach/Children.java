@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The slots of this node: children whose links are open, and reservations of those that may still dial. */
+/**
+ * The slots of this node: children whose links are open, and reservations of those that may still dial. Children that cannot be dialled
+ * have slots of their own, the outbound slots, so that they never take a place where the tree has to grow.
+ */
 final class Children {
     /** A child whose link is open. */
     static final class Child {
@@ -25,6 +28,8 @@ final class Children {
         long askedToMoveAtNanos = Long.MIN_VALUE;
         /** Whether nothing came over its link for a while. */
         boolean silent;
+        /** Where a child that only dials out was last told to go if this node is lost. */
+        List<AttachMessage.Assignment> failoverPlan = List.of();
 
         Child(Member member, long attachNumber, long rttNanos, Coordinate coordinate) {
             this.member = member;
@@ -48,6 +53,7 @@ final class Children {
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
+    private int outboundCount;
 
     Children(AttachContext context) {
         this.context = context;
@@ -56,6 +62,13 @@ final class Children {
 
     Collection<Child> all() {
         return children.values();
+    }
+
+    /** The children that can be dialled, and so can be a parent. */
+    Collection<Child> dialable() {
+        return outboundCount == 0
+                ? all()
+                : all().stream().filter(child -> child.id().isDialable()).toList();
     }
 
     /** In order of the ids. */
@@ -76,18 +89,31 @@ final class Children {
         return children.containsKey(node);
     }
 
-    /** Slots in use: children, and reservations of those that are not children already. */
+    /** Ordinary slots in use: children, and reservations of those that are not children already. */
     int used() {
-        int used = children.size();
+        return children.size() - outboundCount + reserved(true);
+    }
+
+    /** Outbound slots in use, counted in the same way. */
+    int usedOutbound() {
+        return outboundCount + reserved(false);
+    }
+
+    private int reserved(boolean dialable) {
+        int count = 0;
         if (reservations.isEmpty()) {
-            return used;
+            return count;
         }
         for (NodeId reserved : reservations.keySet()) {
-            if (!children.containsKey(reserved)) {
-                used++;
+            if (reserved.isDialable() == dialable && !children.containsKey(reserved)) {
+                count++;
             }
         }
-        return used;
+        return count;
+    }
+
+    int freeOutboundSlots() {
+        return context.self.slots() == 0 ? 0 : Math.max(0, context.settings.outboundSlots() - usedOutbound());
     }
 
     int freeOrphanSlots() {
@@ -101,7 +127,8 @@ final class Children {
 
     /** Whether a slot kept for orphans is in use. */
     boolean isOvercommitted() {
-        return children.size() > context.self.slots() - context.settings.orphanSlotsOf(context.self.slots());
+        return children.size() - outboundCount
+                > context.self.slots() - context.settings.orphanSlotsOf(context.self.slots());
     }
 
     Reservation reserve(AttachMessage.AttachRequest request) {
@@ -132,6 +159,7 @@ final class Children {
             return Optional.empty();
         }
         reservations.remove(node);
+        outboundCount += node.isDialable() || children.containsKey(node) ? 0 : 1;
         children.put(
                 node,
                 new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownPlace));
@@ -140,13 +168,22 @@ final class Children {
 
     @Nullable
     Child remove(NodeId node) {
-        return children.remove(node);
+        Child removed = children.remove(node);
+        outboundCount -= removed == null || node.isDialable() ? 0 : 1;
+        return removed;
     }
 
-    void expireReservations() {
-        if (!reservations.isEmpty()) {
+    /** Drops the reservations that were not used in time, and returns their number. */
+    int expireReservations() {
+        int before = reservations.size();
+        if (before > 0) {
             reservations.values().removeIf(r -> r.endsNanos() <= context.now());
         }
+        return before - reservations.size();
+    }
+
+    void cancelReservations() {
+        reservations.clear();
     }
 
     /** Whether the node was granted the same before and has not dialled yet. */
@@ -178,7 +215,7 @@ final class Children {
     /** The children as hints for a redirected node, nearest first. */
     List<ChildHint> hints(SubtreeMembers roster) {
         List<ChildHint> hints = new ArrayList<>();
-        for (Child child : children.values()) {
+        for (Child child : dialable()) {
             hints.add(new ChildHint(
                     child.id(),
                     child.rttNanos,

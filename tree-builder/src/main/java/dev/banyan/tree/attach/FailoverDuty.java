@@ -5,17 +5,22 @@ import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The plan this node gives its children for the case of its loss, and the plan it has from its own parent. */
 final class FailoverDuty {
+    /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final AttachContext context;
     private final Place place;
     private final Children children;
     private List<Assignment> given = List.of();
     private List<Assignment> received = List.of();
+    private List<Assignment> outboundTargets = List.of();
 
     FailoverDuty(AttachContext context, Place place, Children children) {
         this.context = context;
@@ -63,17 +68,65 @@ final class FailoverDuty {
         List<Assignment> plan = plan();
         if (!plan.equals(given)) {
             given = plan;
-            sendToAll();
+            children.dialable().forEach(child -> sendTo(child.id()));
+        }
+        refreshOutbound();
+    }
+
+    /**
+     * A child that only dials out gets one assignment, and appears in no other child's plan. Its target is chosen by rendezvous hashing,
+     * which spreads these children evenly and changes few assignments when a target comes or goes.
+     */
+    private void refreshOutbound() {
+        List<Assignment> targets = children.usedOutbound() == 0 ? List.of() : outboundTargets();
+        if (targets.equals(outboundTargets)) {
+            return;
+        }
+        outboundTargets = targets;
+        for (Child child : children.all()) {
+            if (!child.id().isDialable()) {
+                assignOutbound(child);
+            }
         }
     }
 
-    void sendTo(NodeId child) {
-        context.sendOnLink(child, new AttachMessage.FailoverPlan(given));
+    private void assignOutbound(Child child) {
+        List<Assignment> plan = outboundTargets.stream()
+                .max(Comparator.comparingLong(candidate -> affinity(child.id(), candidate.target())))
+                .map(best -> List.of(new Assignment(child.id(), best.target(), best.dataAddress())))
+                .orElse(List.of());
+        if (!plan.equals(child.failoverPlan)) {
+            child.failoverPlan = plan;
+            context.sendOnLink(child.id(), new AttachMessage.FailoverPlan(plan));
+        }
     }
 
-    private void sendToAll() {
-        for (Child child : children.all()) {
-            sendTo(child.id());
+    /** This node's parent and those of its children that take children, as assignments of this node. */
+    private List<Assignment> outboundTargets() {
+        List<Assignment> targets = new ArrayList<>();
+        NodeId parent = place.parent();
+        if (parent != null) {
+            targets.add(new Assignment(context.id(), parent, place.parentAddress()));
+        }
+        for (Child child : children.dialable()) {
+            if (child.member.slots() > 0) {
+                targets.add(new Assignment(context.id(), child.id(), child.member.dataAddress()));
+            }
+        }
+        return targets;
+    }
+
+    private static long affinity(NodeId child, NodeId target) {
+        long mixed = ((long) child.digest() << Integer.SIZE ^ target.digest()) * GOLDEN_RATIO;
+        return (mixed ^ mixed >>> Integer.SIZE) * GOLDEN_RATIO;
+    }
+
+    void sendTo(NodeId node) {
+        Child child = children.get(node);
+        if (child != null && !node.isDialable()) {
+            assignOutbound(child);
+        } else {
+            context.sendOnLink(node, new AttachMessage.FailoverPlan(given));
         }
     }
 
@@ -86,11 +139,12 @@ final class FailoverDuty {
             Child successorAsChild = children.get(successor.id());
             long rtt = successorAsChild == null ? 0 : successorAsChild.rttNanos;
             int slots = successorAsChild == null ? successor.slots() : successorAsChild.freeSlots;
-            return FailoverPlanner.plan(successor.id(), successor.dataAddress(), rtt, slots, children.all());
+            return FailoverPlanner.plan(successor.id(), successor.dataAddress(), rtt, slots, children.dialable());
         }
         @Nullable NodeId grandparent = place.parent();
         return grandparent == null
                 ? given
-                : FailoverPlanner.plan(grandparent, place.parentAddress(), place.parentRttNanos(), 1, children.all());
+                : FailoverPlanner.plan(
+                        grandparent, place.parentAddress(), place.parentRttNanos(), 1, children.dialable());
     }
 }

@@ -51,7 +51,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
             started = true;
             boolean oldest =
                     input.oldestFirst().isEmpty() || input.oldestFirst().get(0).equals(context.id());
-            if (oldest) {
+            if (oldest && context.id().isDialable()) {
                 parts.changes.becomeRoot(Cause.JOINED, PlaceReason.Basis.FOUNDED, Optional.empty());
             } else {
                 parts.search.begin(Goal.persistent(Cause.JOINED, Urgency.JOIN), List.of());
@@ -118,7 +118,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         context.sendOnLink(
                 peer,
                 new AttachMessage.AttachAccepted(
-                        sequence, number, context.self.dataAddress(), parts.admission.position()));
+                        sequence, number, context.self.dataAddress(), parts.admission.position(peer)));
         welcome(peer, redeemed);
     }
 

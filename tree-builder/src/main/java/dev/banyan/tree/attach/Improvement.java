@@ -96,14 +96,14 @@ final class Improvement {
             return;
         }
         Child smallest = null;
-        for (Child child : parts.children.all()) {
+        for (Child child : parts.children.dialable()) {
             boolean smaller = smallest == null || parts.roster.size(child.id()) < parts.roster.size(smallest.id());
             if (!isBeingMoved(child) && smaller) {
                 smallest = child;
             }
         }
         Child roomiest = null;
-        for (Child child : parts.children.all()) {
+        for (Child child : parts.children.dialable()) {
             boolean nearer = child.freeSlots > 1 && (roomiest == null || child.rttNanos < roomiest.rttNanos);
             if (child != smallest && nearer) {
                 roomiest = child;

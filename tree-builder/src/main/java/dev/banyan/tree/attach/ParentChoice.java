@@ -49,6 +49,9 @@ final class ParentChoice {
             int subtreeSize,
             int freeSlots,
             Place place) {
+        if (!context.id().isDialable()) {
+            return new OutboundChoice(context, table, cost, place).best(goal, answered, isUsable, redirects.keySet());
+        }
         CandidateTable.@Nullable Known open = null;
         CandidateTable.@Nullable Known full = null;
         long openCost = Long.MAX_VALUE;

@@ -73,8 +73,12 @@ final class ParentSearch {
         /** Slots this node could give to a displaced child. */
         int freeSlots();
 
-        /** Nothing was found in this round. */
-        void searchExhausted();
+        /**
+         * Nothing was found in this round.
+         *
+         * @param fullMembers how many members redirected this node
+         */
+        void searchExhausted(int fullMembers);
     }
 
     private enum Phase {
@@ -522,6 +526,11 @@ final class ParentSearch {
         return !blocked.contains(node) && !surroundings.isExcluded(node);
     }
 
+    /** A node that only dials out compares the free slots of its parent with those of others. */
+    private boolean isComparedParent(NodeId node) {
+        return !context.id().isDialable() && goal != null && goal.urgency() == Urgency.MOVE && place.hasParent(node);
+    }
+
     private long blockNanos() {
         return BLOCK_FACTOR * context.settings.requestTimeout().toNanos();
     }
@@ -532,7 +541,7 @@ final class ParentSearch {
         while (nodes.hasNext() && free > 0) {
             NodeId node = nodes.next();
             nodes.remove();
-            if (isUsable(node)) {
+            if (isUsable(node) || isComparedParent(node)) {
                 probes.send(node);
                 asked.putIfAbsent(node, false);
                 free--;
@@ -581,9 +590,10 @@ final class ParentSearch {
         deadlineNanos = context.now()
                 + context.jittered(context.settings.retryDelay().toNanos() << Math.min(round, MAX_ROUND_SHIFT));
         round++;
+        int fullMembers = redirects.size();
         redirects.clear();
         places.clear();
         answered.clear();
-        surroundings.searchExhausted();
+        surroundings.searchExhausted(fullMembers);
     }
 }

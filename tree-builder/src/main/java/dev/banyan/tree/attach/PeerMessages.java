@@ -40,7 +40,7 @@ final class PeerMessages implements AttachMessage.Visitor {
 
     @Override
     public void probeRequest(AttachMessage.ProbeRequest message) {
-        context.send(from, new AttachMessage.ProbeReply(message.sequence(), parts.admission.position()));
+        context.send(from, new AttachMessage.ProbeReply(message.sequence(), parts.admission.position(from)));
         timersStand = true;
     }
 

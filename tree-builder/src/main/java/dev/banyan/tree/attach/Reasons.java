@@ -18,10 +18,12 @@ final class Reasons {
     /** Somebody had named the peer. */
     static final PlaceReason ADVISED = new PlaceReason(Basis.ADVISED, Optional.empty());
 
+    private final boolean dialable;
     private final CandidateTable table;
     private final ParentCost cost;
 
-    Reasons(CandidateTable table, ParentCost cost) {
+    Reasons(NodeId self, CandidateTable table, ParentCost cost) {
+        this.dialable = self.isDialable();
         this.table = table;
         this.cost = cost;
     }
@@ -41,6 +43,9 @@ final class Reasons {
             Predicate<NodeId> isExcluded,
             int subtreeSize,
             Place place) {
+        if (!dialable) {
+            return new PlaceReason(Basis.SPREAD, Optional.empty());
+        }
         List<PlaceReason.Option> others = new ArrayList<>(answered.size() + 1);
         for (NodeId node : answered) {
             CandidateTable.Known known = table.get(node);

@@ -48,7 +48,9 @@ final class RootClaims {
     }
 
     private void inherit(Cause cause) {
-        parts.changes.becomeRoot(cause, Basis.HEIR, Optional.empty());
+        if (context.id().isDialable()) {
+            parts.changes.becomeRoot(cause, Basis.HEIR, Optional.empty());
+        }
     }
 
     private void askRoot() {
@@ -95,7 +97,7 @@ final class RootClaims {
         if (root.id().equals(context.id()) || root.id().equals(deadRoot)) {
             return;
         }
-        if (context.self.rank().isBetterThan(root.rank())) {
+        if (context.id().isDialable() && context.self.rank().isBetterThan(root.rank())) {
             heardOfWorse(root, from);
         } else if (place.isRoot() && !parts.roster.contains(root.id())) {
             if (!parts.search.isActive()) {
@@ -136,7 +138,10 @@ final class RootClaims {
 
     /** Without a root for long, the oldest member that answers founds the tree anew. */
     void foundAnewIfOldest() {
-        if (parts.departure.isLeaving() || place.isRoot() || !isLongSearch()) {
+        if (parts.departure.isLeaving()
+                || place.isRoot()
+                || !isLongSearch()
+                || !context.id().isDialable()) {
             return;
         }
         for (NodeId older : parts.rootDuty.contacts()) {

@@ -10,6 +10,9 @@ import java.util.Set;
 
 /** What a search for a parent may know of its surroundings: whom to ask, who will not do, what it would bring along. */
 final class SearchSurroundings implements ParentSearch.Surroundings {
+    /** Members that a node which only dials out compares with its parent in one look. */
+    private static final int OUTBOUND_PROSPECTS = 2;
+
     private final AttachParts parts;
     private final AttachContext context;
 
@@ -49,6 +52,9 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     /** Besides the promising ones: some by chance, and the nearest ancestor not known, else nothing new would ever be found. */
     @Override
     public List<NodeId> prospects(long boundNanos) {
+        if (!context.id().isDialable()) {
+            return outboundProspects();
+        }
         LinkedHashSet<NodeId> prospects = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(prospects::add);
         prospects.addAll(parts.prospects.within(
@@ -80,6 +86,21 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         }
     }
 
+    /** The parent, to learn how full it is, and a few other contacts. Empty if there is no other. */
+    private List<NodeId> outboundProspects() {
+        List<NodeId> others = new ArrayList<>(parts.rootDuty.contacts());
+        others.removeIf(this::isExcluded);
+        List<NodeId> prospects = new ArrayList<>();
+        while (prospects.size() < OUTBOUND_PROSPECTS && !others.isEmpty()) {
+            prospects.add(others.remove(context.random.nextInt(others.size())));
+        }
+        NodeId parent = parts.place.parent();
+        if (parent != null && !prospects.isEmpty()) {
+            prospects.add(0, parent);
+        }
+        return prospects;
+    }
+
     @Override
     public boolean isPromising(NodeId parent, ChildHint hint, long boundNanos) {
         CandidateTable.Known known = parts.table.get(parent);
@@ -101,6 +122,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     @Override
     public boolean isExcluded(NodeId node) {
         return node.equals(context.id())
+                || !node.isDialable()
                 || parts.place.hasParent(node)
                 || parts.roster.contains(node)
                 || parts.children.hasReservation(node);
@@ -117,7 +139,8 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     }
 
     @Override
-    public void searchExhausted() {
+    public void searchExhausted(int fullMembers) {
+        parts.reachability.searchExhausted(fullMembers);
         parts.claims.foundAnewIfOldest();
     }
 }

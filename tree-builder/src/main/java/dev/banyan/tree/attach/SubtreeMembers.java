@@ -45,7 +45,8 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         if (best == null) {
             memberRecords().forEach(memberRecord -> best = better(best, memberRecord.member()));
         }
-        return Optional.ofNullable(best);
+        // Members that cannot be dialled rank last, so this drops one only if there is no other kind.
+        return Optional.ofNullable(best).filter(member -> member.id().isDialable());
     }
 
     private static Member better(@Nullable Member one, Member other) {

@@ -40,6 +40,9 @@ public final class BuilderCore implements TreeProtocol {
         if (input instanceof Input.Received received) {
             return received(nowNanos, received);
         }
+        if (input instanceof Input.RttMeasured measured && !measured.peer().isDialable()) {
+            return List.of();
+        }
         if (input instanceof Input.ContactsChanged changed) {
             contacts = changed.oldestFirst();
             if (!foreign.isEmpty()) {

@@ -34,12 +34,15 @@ public record BuilderSettings(
     }
 
     /**
-     * A fresh builder.
+     * A fresh builder. A member that cannot be dialled takes no part in the protocol.
      *
      * @param self whose it is
      * @param random its only source of chance
      */
     public TreeProtocol create(Member self, RandomGenerator random) {
+        if (!self.id().isDialable()) {
+            return new IdleBuilder();
+        }
         return switch (protocol) {
             case NICE -> new Nice(self.id(), nice, random);
             case NARADA -> new Narada(self.id(), narada, random);

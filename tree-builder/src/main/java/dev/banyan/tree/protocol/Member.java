@@ -5,7 +5,7 @@ package dev.banyan.tree.protocol;
  *
  * @param id who it is
  * @param rank how good a root it would be
- * @param slots most children it takes (its fan-out); 0 makes it a leaf for ever
+ * @param slots most children it takes (its fan-out); 0 makes it a leaf for ever. Always 0 if it cannot be dialled
  * @param dataAddress {@code host:port} where its links are accepted
  */
 public record Member(NodeId id, Rank rank, int slots, String dataAddress) {
@@ -13,6 +13,7 @@ public record Member(NodeId id, Rank rank, int slots, String dataAddress) {
         if (slots < 0) {
             throw new IllegalArgumentException("slots of " + id + " must not be negative: " + slots);
         }
+        slots = id.isDialable() ? slots : 0;
     }
 
     /** How long it is in a message, in bytes. */

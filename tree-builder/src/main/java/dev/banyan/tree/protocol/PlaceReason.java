@@ -49,7 +49,9 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         /** This node is root: it ranks above the other one. */
         RANK,
         /** This node is root: the tree had none for long, and no older member answered. */
-        OLDEST
+        OLDEST,
+        /** This node only dials out, and chose at random among the nearby members with a free slot for such nodes. */
+        SPREAD
     }
 
     /** What spoke against a possible parent. */

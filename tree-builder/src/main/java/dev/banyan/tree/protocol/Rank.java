@@ -3,14 +3,17 @@ package dev.banyan.tree.protocol;
 import java.util.Comparator;
 
 /**
- * How a group chooses its root: the smallest rank in this order, best first, is the root of the tree.
+ * How a group chooses its root: the smallest rank in this order, best first, is the root of the tree. A node that cannot be dialled
+ * ranks below all others, whatever its preference and age.
  *
  * @param preference {@code banyan.tree.root-preference}; larger is better
  * @param age order of joining the cluster, older is smaller and better
  * @param node breaks ties, so that the order is total
  */
 public record Rank(int preference, long age, NodeId node) implements Comparable<Rank> {
-    private static final Comparator<Rank> ORDER = Comparator.comparingInt(Rank::preference)
+    private static final Comparator<Rank> ORDER = Comparator.comparing(
+                    (Rank rank) -> rank.node().isDialable())
+            .thenComparingInt(Rank::preference)
             .reversed()
             .thenComparingLong(Rank::age)
             .thenComparing(Rank::node);

@@ -100,6 +100,16 @@ public sealed interface TreeEvent {
      */
     record GroupOutgrewBuilder(NodeId refused, int limit) implements TreeEvent {}
 
+    /**
+     * This edge node has been looking for a parent for a long time, and continues. Told once for each search.
+     *
+     * @param fullMembers how many members responded without a free slot in the last round
+     */
+    record SearchStalled(NodeId node, int fullMembers) implements TreeEvent {}
+
+    /** Members repeatedly failed to connect to this edge node. It takes no children any more, and ranks below all others. */
+    record FoundUnreachable(NodeId node) implements TreeEvent {}
+
     /** This node has left the group: no neighbour depends on it any more (or the deadline for that has passed). */
     record Left() implements TreeEvent {}
 }

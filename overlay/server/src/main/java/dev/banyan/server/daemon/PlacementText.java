@@ -26,6 +26,7 @@ final class PlacementText {
             case "TOOK_OVER" -> "it replaced " + other + ", which moved below it";
             case "EXCHANGED" -> "it swapped positions with " + other;
             case "ADVISED" -> adviser(change) + " recommended " + parent;
+            case "SPREAD" -> parent + " is nearby and had a free slot for nodes that only dial out";
             case "FOUNDED" -> "it knew of no older member";
             case "HEIR" -> "it was the successor of the previous root";
             case "RANK" -> "it ranks above " + other;

@@ -115,7 +115,35 @@ public final class Events {
                             e.refused().name() + " exceeds the limit of " + e.limit()
                                     + " members of the tree protocol; raise banyan.tree.narada.member-limit or"
                                     + " banyan.tree.planned.member-limit, whichever is in use, or set banyan.tree.protocol = nice"));
+        } else if (event instanceof TreeEvent.SearchStalled e) {
+            return Optional.of(new OverlayEvent.TreeImpaired(at, e.node().name(), advice(e)));
+        } else if (event instanceof TreeEvent.FoundUnreachable e) {
+            return Optional.of(
+                    new OverlayEvent.TreeImpaired(
+                            at,
+                            e.node().name(),
+                            "other members cannot connect to " + e.node().name() + " at "
+                                    + e.node().displayAddress()
+                                    + ", so it takes no children and gives way as the root until it restarts; open that port, correct"
+                                    + " banyan.link.advertised-host, or set banyan.link.inbound = off if the node can only dial out"));
         }
         return Optional.empty();
+    }
+
+    private static String advice(TreeEvent.SearchStalled stalled) {
+        String start = stalled.node().name() + " has no parent and continues to search: ";
+        if (stalled.fullMembers() == 0) {
+            return start
+                    + "no member of the tree responds; check that a member which accepts connections is running, and that"
+                    + " this node can reach its link port";
+        }
+        String full = "the members that responded (" + stalled.fullMembers() + ") have no free slot";
+        return stalled.node().isDialable()
+                ? start + full
+                        + ", and their children do not respond; set banyan.link.inbound = off on every edge node that"
+                        + " cannot accept connections"
+                : start + full
+                        + " for nodes with banyan.link.inbound = off; raise banyan.tree.attach.outbound-slots on the"
+                        + " members that accept connections, or add such members";
     }
 }

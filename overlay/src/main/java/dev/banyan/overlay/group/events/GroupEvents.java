@@ -8,9 +8,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The events of one group on this node: publishes them to streams and listeners, and records them in the event log. Any thread. */
 public final class GroupEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
+
     private final Journal journal;
     private final SlowReceivers slow;
     private final EventHub<OverlayEvent> hub;
@@ -30,6 +34,9 @@ public final class GroupEvents {
 
     /** Records an event and delivers it. */
     public synchronized void publish(OverlayEvent event) {
+        if (event instanceof OverlayEvent.TreeImpaired impaired) {
+            LOG.warn("{}", impaired.detail());
+        }
         journal.add(event);
         slow.happened(event);
         hub.publish(event);

@@ -1,0 +1,128 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.CandidateTable.Known;
+import dev.banyan.tree.attach.ParentChoice.Choice;
+import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.PlaceReason.Verdict;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Picks the parent of a node that only dials out. By least cost, all such nodes would choose the root. They choose at random instead,
+ * among the parents that are near enough and in proportion to their free slots, so that nodes which search at the same time spread out.
+ */
+final class OutboundChoice {
+    /** A parent is near if it costs at most this many times the least cost, plus {@link #NEAR_NANOS}. */
+    private static final int NEAR_FACTOR = 2;
+
+    private static final long NEAR_NANOS = 25_000_000;
+    /** The smallest difference in free slots that is worth a move. A move reduces it by 2. */
+    private static final int IMBALANCE_MIN = 4;
+
+    private record Option(NodeId node, long costNanos, int freeSlots) {}
+
+    private final AttachContext context;
+    private final CandidateTable table;
+    private final ParentCost cost;
+    private final Place place;
+
+    OutboundChoice(AttachContext context, CandidateTable table, ParentCost cost, Place place) {
+        this.context = context;
+        this.table = table;
+        this.cost = cost;
+        this.place = place;
+    }
+
+    /**
+     * Returns whom to ask for a slot or, if all are full, for its children.
+     *
+     * @param redirected the full members that have named their children in this round
+     */
+    Optional<Choice> best(Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected) {
+        List<Option> open = new ArrayList<>();
+        List<NodeId> full = new ArrayList<>();
+        for (NodeId node : answered) {
+            Known known = table.get(node);
+            if (known == null || known.position == null || !isUsable.test(node)) {
+                continue;
+            }
+            Verdict verdict = ParentChoice.verdict(goal, known, Long.MIN_VALUE, place);
+            if (verdict == Verdict.COSTS_MORE) {
+                open.add(new Option(node, costNanos(known, known.position), known.position.freeSlots()));
+            } else if (verdict == Verdict.FULL && !redirected.contains(node)) {
+                full.add(node);
+            }
+        }
+        if (goal.urgency() == Urgency.MOVE) {
+            return move(open, answered).map(option -> new Choice(option.node()));
+        }
+        if (open.isEmpty()) {
+            // Rounds are bounded, so each takes another random way down the tree.
+            return full.isEmpty() || redirected.size() >= context.settings.lookLimit()
+                    ? Optional.empty()
+                    : Optional.of(new Choice(full.get(context.random.nextInt(full.size()))));
+        }
+        long leastNanos = open.stream().mapToLong(Option::costNanos).min().orElseThrow();
+        return draw(open, leastNanos).map(option -> new Choice(option.node()));
+    }
+
+    /**
+     * Leaves a parent that is far, or much fuller than a near one. The probability is chosen so that the two are about even if all
+     * children of the parent decide at once; if all of them moved, the imbalance would only change sides.
+     */
+    private Optional<Option> move(List<Option> open, Collection<NodeId> answered) {
+        long ownNanos = place.costNanos(cost, 1);
+        long leastNanos = Math.min(ownNanos, leastKnownNanos());
+        Optional<Option> drawn = draw(open, leastNanos);
+        if (!isNear(ownNanos, leastNanos)) {
+            return drawn;
+        }
+        NodeId parent = place.parent();
+        Known known = parent != null && answered.contains(parent) ? table.get(parent) : null;
+        if (drawn.isEmpty() || known == null || known.position == null) {
+            return Optional.empty();
+        }
+        int imbalance = drawn.get().freeSlots() - known.position.freeSlots();
+        long budget = Math.max(imbalance, context.settings.outboundSlots());
+        return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * budget) < imbalance ? drawn : Optional.empty();
+    }
+
+    /** Over earlier searches too: if "near" depended on who was probed last, a node would move in circles. */
+    private long leastKnownNanos() {
+        long least = Long.MAX_VALUE;
+        for (Known known : table.all()) {
+            Position position = known.position;
+            if (position != null && position.attached() && table.lateRttNanos(known.node) != 0) {
+                least = Math.min(least, costNanos(known, position));
+            }
+        }
+        return least;
+    }
+
+    private long costNanos(Known known, Position position) {
+        return cost.nanos(position.delayNanos(), known.rttNanos, 1);
+    }
+
+    private static boolean isNear(long costNanos, long leastNanos) {
+        return costNanos <= NEAR_FACTOR * leastNanos + NEAR_NANOS;
+    }
+
+    /** One of the near options, with a probability in proportion to its free slots. */
+    private Optional<Option> draw(List<Option> open, long leastNanos) {
+        Optional<Option> drawn = Optional.empty();
+        long total = 0;
+        for (Option option : open) {
+            if (isNear(option.costNanos(), leastNanos)) {
+                long weight = Math.max(1, option.freeSlots());
+                total += weight;
+                drawn = context.random.nextLong(total) < weight ? Optional.of(option) : drawn;
+            }
+        }
+        return drawn;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Notices the effects of NAT and firewalls on an edge node, and reports them.
+ *
+ * <p>An edge that advertises a link port which nobody can reach still receives requests, on the mail links that it has opened. It grants
+ * slots that are never used and, as the best-ranked member, remains the root of a tree that nobody can join. Such a node gives up its
+ * slots and its rank for the rest of its incarnation.
+ */
+final class Reachability {
+    /** A single unused reservation may be due to a child that died. */
+    private static final int LAPSES_MAX = 3;
+
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+
+    private final AttachParts parts;
+    private final AttachContext context;
+    private final BooleanSupplier hasBeenDialled;
+    private int lapses;
+    /** When the last search that was reported as stalled began. */
+    private long reportedSearchNanos = Long.MIN_VALUE;
+
+    Reachability(AttachParts parts, BooleanSupplier hasBeenDialled) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.hasBeenDialled = hasBeenDialled;
+    }
+
+    /** So many members were granted a slot and have not connected in time. */
+    void reservationsLapsed(int count) {
+        if (count == 0 || !context.id().isEdge() || context.self.slots() == 0 || hasBeenDialled.getAsBoolean()) {
+            return;
+        }
+        lapses += count;
+        if (lapses >= LAPSES_MAX) {
+            stepDown();
+        }
+    }
+
+    private void stepDown() {
+        Member self = context.self;
+        context.self =
+                new Member(self.id(), new Rank(Integer.MIN_VALUE, self.rank().age(), self.id()), 0, self.dataAddress());
+        parts.children.cancelReservations();
+        context.tell(new TreeEvent.FoundUnreachable(self.id()));
+        // A request that is under way carries the old rank and slots.
+        Optional<Goal> needed = parts.search.goal().filter(Goal::persistent);
+        parts.search.cancel("this node cannot be reached");
+        if (parts.place.isRoot()) {
+            // With the new rank, it joins the next root that it hears of.
+            parts.place.becomeRoot();
+        } else {
+            parts.place.renew();
+        }
+        needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
+    }
+
+    /** A round of the search for a parent has found none. */
+    void searchExhausted(int fullMembers) {
+        long searchingNanos = parts.search.searchingNanos();
+        long beganNanos = context.now() - searchingNanos;
+        if (context.id().isEdge() && searchingNanos >= STALLED_AFTER.toNanos() && beganNanos != reportedSearchNanos) {
+            reportedSearchNanos = beganNanos;
+            context.tell(new TreeEvent.SearchStalled(context.id(), fullMembers));
+        }
+    }
+}
