@@ -12,8 +12,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -140,6 +142,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
 
+    /** Queued behind the cluster events that have arrived, so that a burst of them is processed once. */
+    private record Gathered() implements Command {}
+
     private record PortChecked(String address, boolean open) implements Command {}
 
     private record Removed() implements Command {}
@@ -175,6 +180,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final Effects effects = new Effects();
     private final ClusterMembers members = new ClusterMembers();
     private final TimerScheduler<Command> timers;
+    /** Members whose changes the core has not been told yet. */
+    private final Set<UniqueAddress> gathered = new HashSet<>();
+
     private int earlyTicks = EARLY_TICKS;
 
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
@@ -206,7 +214,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Changed.class, this::onChanged)
-                .onMessage(Removed.class, m -> run(wiring.core().removed(now())))
+                .onMessage(Gathered.class, m -> tellGathered())
+                .onMessage(Removed.class, m -> onRemoved())
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
@@ -313,11 +322,38 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onChanged(Changed changed) {
-        members.happened(changed.event());
-        if (!(changed.event() instanceof ClusterEvent.MemberEvent)
-                && !(changed.event() instanceof ClusterEvent.ReachabilityEvent)) {
+        ClusterEvent.ClusterDomainEvent event = changed.event();
+        if (event instanceof ClusterEvent.MemberRemoved removed
+                && gathered.contains(removed.member().uniqueAddress())) {
+            // The core must see whether the member left or was downed.
+            tellGathered();
+        }
+        members.happened(event);
+        if (event instanceof ClusterEvent.MemberEvent about) {
+            gather(about.member());
+        } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
+            gather(about.member());
+        }
+        return this;
+    }
+
+    private void gather(Member member) {
+        if (gathered.isEmpty()) {
+            getContext().getSelf().tell(new Gathered());
+        }
+        gathered.add(member.uniqueAddress());
+    }
+
+    private Behavior<Command> onRemoved() {
+        tellGathered();
+        return run(wiring.core().removed(now()));
+    }
+
+    private Behavior<Command> tellGathered() {
+        if (gathered.isEmpty()) {
             return this;
         }
+        gathered.clear();
         UniqueAddress own = cluster.selfMember().uniqueAddress();
         Optional<Member> self = members.at(own).filter(Membership::isActive);
         List<ClusterPeer> peers = new ArrayList<>();

@@ -40,6 +40,7 @@ final class ClusterSearch {
     private final JoinPlaces places;
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
+    private final ProbeSchedule probes;
 
     /** Why these places cannot take this node in; by address. */
     private final TreeMap<String, String> obstacles = new TreeMap<>();
@@ -48,6 +49,10 @@ final class ClusterSearch {
     /** Places that answered that they are in no cluster. */
     private final Set<String> idle = new TreeSet<>();
 
+    /** Where the cluster may be, the most likely address first. */
+    private List<String> asked = List.of();
+
+    private Set<String> askedSet = new LinkedHashSet<>();
     private @Nullable String target;
     private boolean wasMember;
     private boolean cutOff;
@@ -77,6 +82,8 @@ final class ClusterSearch {
         this.places = places;
         this.roots = roots;
         this.effects = effects;
+        this.probes = new ProbeSchedule(
+                settings.hailEvery(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
 
     /** An ActorSystem runs that is in no cluster. */
@@ -90,11 +97,12 @@ final class ClusterSearch {
         sinceNanos = nowNanos;
         complainedNanos = nowNanos;
         lookedNanos = nowNanos + FIRST_LOOK.toNanos() - settings.complainEvery().toNanos();
-        List<String> asked = asked();
+        probes.begin(nowNanos);
+        listPlaces();
         if (asked.isEmpty()) {
             found();
         } else {
-            effects.add(new MembershipEffect.Probe(asked));
+            probes.probe(nowNanos, asked);
             if (!wasMember && isOutOfReachOf(asked)) {
                 warn("is looking for its cluster at " + shortened(asked) + ", but " + outOfReach());
             }
@@ -141,12 +149,13 @@ final class ClusterSearch {
      */
     void met(long nowNanos, String address, boolean inCluster, boolean searching) {
         unfit.remove(address);
+        probes.answered(nowNanos, address);
         if (inCluster) {
             answeredNanos = nowNanos;
             if (searching) {
                 joinAt(nowNanos, address);
             }
-        } else if (asked().contains(address)) {
+        } else if (askedSet.contains(address)) {
             idle.add(address);
         }
     }
@@ -155,10 +164,15 @@ final class ClusterSearch {
     private void joinAt(long nowNanos, String address) {
         boolean wanted = target == null || widened || address.equals(target);
         boolean due = joinedNanos == null || nowNanos - joinedNanos >= JOIN_PATIENCE.toNanos();
-        if (!founded && wanted && due && asked().contains(address)) {
+        if (!founded && wanted && due && askedSet.contains(address)) {
             joinedNanos = nowNanos;
             effects.add(new MembershipEffect.Join(address));
         }
+    }
+
+    /** See {@link MembershipCore#portChecked}. */
+    void portChecked(long nowNanos, String address, boolean open) {
+        probes.checked(nowNanos, address, open);
     }
 
     /** See {@link MembershipCore#unfit}. */
@@ -179,6 +193,10 @@ final class ClusterSearch {
 
     /** Time has passed, and the node is still no member. */
     void tick(long nowNanos) {
+        if (wasMember) {
+            // The roots may have changed.
+            listPlaces();
+        }
         long waited = nowNanos - sinceNanos;
         if (target != null && !widened && waited >= settings.foundAfter().toNanos()) {
             widened = true;
@@ -188,13 +206,13 @@ final class ClusterSearch {
         // More often than a member does: a cluster that was founded a moment ago must be noticed before this node
         // founds another one.
         if (!founded) {
-            effects.add(new MembershipEffect.Probe(asked()));
+            probes.probe(nowNanos, asked);
         }
         // Whoever answers understands this node, and takes it in as soon as it can.
         if (nowNanos - lookedNanos >= settings.complainEvery().toNanos() && !isAnswered(nowNanos)) {
             lookedNanos = nowNanos;
             effects.add(new MembershipEffect.Look(
-                    asked().stream().limit(LOOKED_AT_ONCE).toList()));
+                    asked.stream().limit(LOOKED_AT_ONCE).toList()));
         }
         if (nowNanos - complainedNanos >= settings.complainEvery().toNanos()) {
             complainedNanos = nowNanos;
@@ -215,13 +233,15 @@ final class ClusterSearch {
                 && nowNanos - answeredNanos <= 2 * settings.hailEvery().toNanos();
     }
 
-    private List<String> asked() {
-        Set<String> asked = new LinkedHashSet<>(wasMember ? places.toComeBackTo(roots.values()) : places.first());
+    private void listPlaces() {
+        Set<String> all = new LinkedHashSet<>();
         if (target != null) {
-            asked.add(target);
+            all.add(target);
         }
-        asked.remove(self.address());
-        return List.copyOf(asked);
+        all.addAll(wasMember ? places.toComeBackTo(roots.values()) : places.first());
+        all.remove(self.address());
+        askedSet = all;
+        asked = List.copyOf(all);
     }
 
     /** How long this node waits for others before it founds a cluster; for ever if that is not its business. */
@@ -230,7 +250,7 @@ final class ClusterSearch {
         long turnNanos = late / 3;
         if (!wasMember && places.isFirst()) {
             // It need not wait where all others have said that they are in no cluster, or never take it in.
-            return asked().stream().allMatch(place -> idle.contains(place) || unfit.containsKey(place))
+            return asked.stream().allMatch(place -> idle.contains(place) || unfit.containsKey(place))
                     ? 0
                     : firstTurn.toNanos();
         }
@@ -243,7 +263,8 @@ final class ClusterSearch {
         }
         // Those who were cut off have looked for the others for long enough.
         long alone = cutOff ? turnNanos : late;
-        if (roots.isEmpty()) {
+        if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
+            // An edge node founds no cluster, so there is no root to wait for.
             // Whoever went to a larger part that is gone asks everybody else first.
             return (widened ? 2 * late : alone) + staggered;
         }
@@ -265,7 +286,6 @@ final class ClusterSearch {
 
     /** What the node waits for, in words. */
     String waitsFor(long nowNanos) {
-        List<String> asked = asked();
         return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
                 + shortened(asked) + " has admitted it; still trying"
                 + hindrances().map(known -> ". " + known).orElse("")
@@ -277,13 +297,13 @@ final class ClusterSearch {
 
     /** Why no place that was looked at can take this node in, in words; empty if that is not certain. */
     Optional<String> obstacle() {
-        boolean certain = !obstacles.isEmpty() || unfit.keySet().containsAll(asked());
+        boolean certain = !obstacles.isEmpty() || unfit.keySet().containsAll(asked);
         return certain ? hindrances() : Optional.empty();
     }
 
     private Optional<String> hindrances() {
         List<String> known = new ArrayList<>(obstacles.values());
-        asked().stream().filter(unfit::containsKey).map(unfit::get).forEach(known::add);
+        asked.stream().filter(unfit::containsKey).map(unfit::get).forEach(known::add);
         return known.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", known));
     }
 

@@ -17,6 +17,7 @@ final class JoinPlaces {
     private final List<String> seeds;
     private final List<String> former;
     private final int rememberedMax;
+    private final OptionalInt turn;
     /** Members known before that did not take their leave, by name, the one heard of last at the end. */
     private final Map<String, String> remembered = new LinkedHashMap<>();
 
@@ -24,8 +25,25 @@ final class JoinPlaces {
     JoinPlaces(NodeId self, List<String> seeds, List<String> former, int rememberedMax) {
         this.self = self;
         this.seeds = List.copyOf(seeds);
-        this.former = List.copyOf(former);
+        this.former = likeliestFirst(former);
+        this.turn = turnAmongAll();
         this.rememberedMax = rememberedMax;
+    }
+
+    /**
+     * Alternates between the lowest addresses, whose nodes found the cluster after a restart of all, and the members seen last, which are
+     * the live ones where addresses change often.
+     *
+     * @param members the one seen last at the end
+     */
+    private static List<String> likeliestFirst(List<String> members) {
+        List<String> sorted = members.stream().sorted().toList();
+        Set<String> order = new LinkedHashSet<>();
+        for (int i = 0; i < members.size(); i++) {
+            order.add(sorted.get(i));
+            order.add(members.get(members.size() - 1 - i));
+        }
+        return List.copyOf(order);
     }
 
     /** Who takes its leave is forgotten; who is downed may come back, as this node may. */
@@ -52,15 +70,15 @@ final class JoinPlaces {
 
     /** Whether this node is the one that founds the cluster if none of the {@link #first} is in one. */
     boolean isFirst() {
-        return first().get(0).equals(self.address());
+        return seeds.isEmpty() || seeds.get(0).equals(self.address());
     }
 
     /** Without this node itself: it may only found when nobody answers. */
     List<String> toComeBackTo(Collection<NodeId> roots) {
         Set<String> places = new LinkedHashSet<>(seeds);
-        places.addAll(remembered.values());
+        roots.stream().filter(root -> !root.isEdge()).forEach(root -> places.add(root.address()));
+        places.addAll(likeliestFirst(remembered()));
         places.addAll(former);
-        roots.forEach(root -> places.add(root.address()));
         places.remove(self.address());
         return List.copyOf(places);
     }
@@ -70,13 +88,17 @@ final class JoinPlaces {
      * address, so that all count alike. Empty for a newcomer, whose cluster others found.
      */
     OptionalInt turn() {
+        return turn;
+    }
+
+    private OptionalInt turnAmongAll() {
         Set<String> order = new LinkedHashSet<>(seeds);
         if (!former.isEmpty()) {
             Set<String> members = new TreeSet<>(former);
             members.add(self.address());
             order.addAll(members);
         }
-        int turn = new ArrayList<>(order).indexOf(self.address());
-        return turn < 0 ? OptionalInt.empty() : OptionalInt.of(turn);
+        int index = new ArrayList<>(order).indexOf(self.address());
+        return index < 0 ? OptionalInt.empty() : OptionalInt.of(index);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link Downing}) or downed gets a new ActorSystem and comes back here.
  *
  * <ul>
- *   <li>A node that starts probes its seeds and the members that its former life knew; one that was downed also every member it knew. It joins
+ *   <li>A node that starts probes its seeds and the members that its former life knew; one that was downed also every member it knew ({@link ProbeSchedule}). It joins
  *       at the first that answers that it is in a cluster. Nodes that speak no common version never get so far.
  *   <li>If none of them is in a cluster when nodes start, seeds and former members found one, each when its turn comes: the first of them
  *       that is there takes in the others.
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Single-threaded; outlives the ActorSystem. Time enters with the inputs and never decreases.
  */
 public final class MembershipCore {
-    private static final int PROBED_AT_ONCE = 4;
+    private static final int PROBED_AT_ONCE = ProbeSchedule.PROBED_AT_ONCE;
 
     /** Other members are asked so often, once a second, which groups they are in. */
     private static final int GROUP_QUESTIONS_MAX = 5;
@@ -249,7 +249,9 @@ public final class MembershipCore {
      * goes over.
      */
     public List<MembershipEffect> portChecked(long nowNanos, String address, boolean open) {
-        if (!open || !givenUp.contains(address)) {
+        if (isSearching()) {
+            search.portChecked(nowNanos, address, open);
+        } else if (!open || !givenUp.contains(address)) {
             muteSince.remove(address);
         } else if (isSettled()) {
             long since = muteSince.computeIfAbsent(address, a -> nowNanos);

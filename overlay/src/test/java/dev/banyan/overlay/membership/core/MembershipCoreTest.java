@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +119,72 @@ class MembershipCoreTest {
         assertThat(later.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "m1:1")));
         MembershipCore founder = new MembershipCore(SELF, List.of(), List.of("m1:1"), SETTINGS, FIRST_TURN);
         assertThat(founder.started(0)).containsExactly(new MembershipEffect.Probe(List.of("m1:1")));
+    }
+
+    private static String[] remembered(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "m" + (10_000 + i) + ":1")
+                .toArray(String[]::new);
+    }
+
+    /** Ticks four times in that second and answers the connection attempts; returns their addresses. */
+    private static List<String> search(MembershipCore core, int second, Predicate<String> open, Set<String> probed) {
+        List<String> dialled = new ArrayList<>();
+        for (int tick = 0; tick < 4; tick++) {
+            long now = TimeUnit.MILLISECONDS.toNanos(1000L * second + 250L * tick);
+            ArrayDeque<MembershipEffect> effects = new ArrayDeque<>(core.tick(now));
+            while (!effects.isEmpty()) {
+                MembershipEffect effect = effects.remove();
+                if (effect instanceof MembershipEffect.CheckPorts check) {
+                    dialled.addAll(check.addresses());
+                    check.addresses().forEach(at -> effects.addAll(core.portChecked(now, at, open.test(at))));
+                } else if (effect instanceof MembershipEffect.Probe probe) {
+                    probed.addAll(probe.addresses());
+                    probe.addresses().stream().filter(open).forEach(at -> core.met(now, at, new ClusterSize(0, at)));
+                }
+            }
+        }
+        return dialled;
+    }
+
+    @Test
+    void triesThousandsOfRememberedAddressesAFewAtATimeAndProbesOnlyOpenOnes() {
+        MembershipCore starting = starting("z:1", List.of("a:1"), remembered(2000));
+        Set<String> probed = new TreeSet<>();
+        for (int second = 0; second < 40; second++) {
+            assertThat(search(starting, second, "m11900:1"::equals, probed)).hasSizeBetween(6, 8);
+        }
+        assertThat(probed).containsExactly("a:1", "m10000:1", "m10001:1", "m11900:1", "m11999:1");
+    }
+
+    @Test
+    void connectsToFewOfThousandsOfNodesThatAllLookForTheirCluster() {
+        MembershipCore starting = starting("z:1", List.of("a:1"), remembered(2000));
+        Set<String> probed = new TreeSet<>();
+        IntStream.range(0, 40).forEach(second -> search(starting, second, any -> true, probed));
+        assertThat(probed).hasSizeBetween(16, 30);
+    }
+
+    @Test
+    void pausesLongerAfterEachPassThroughTheRememberedAddresses() {
+        MembershipCore starting = starting("z:1", List.of("a:1"), remembered(5));
+        // The attempt that the start has begun.
+        starting.portChecked(0, "m10003:1", false);
+        List<Integer> dials = IntStream.range(0, 40)
+                .mapToObj(second ->
+                        search(starting, second, any -> false, new TreeSet<>()).size())
+                .toList();
+        assertThat(dials.subList(0, 5).stream().mapToInt(n -> n).sum()).isGreaterThanOrEqualTo(6);
+        assertThat(dials.subList(20, 40).stream().mapToInt(n -> n).sum()).isBetween(2, 8);
+    }
+
+    @Test
+    void aDownedNodeDoesNotWaitForARootThatIsAnEdge() {
+        NodeId edge = NodeId.edge("e", 1, "host5:2");
+        core.treeChanged("g", new TreeEvent.RootChanged(edge));
+        assertThat(downed(node("a", 1)))
+                .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
+        assertThat(pass(29)).containsExactly(new MembershipEffect.Found());
     }
 
     @Test
