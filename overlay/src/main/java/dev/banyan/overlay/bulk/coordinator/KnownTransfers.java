@@ -2,6 +2,9 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class KnownTransfers {
     /** A node tracks this many downloads, but receives only those that its clients request. */
     private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
+
+    /** Between two outcomes of a running transfer lies this pause for every {@link #MEMBERS_PER_PAUSE} members. */
+    private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
+
+    private static final int MEMBERS_PER_PAUSE = 200;
 
     /**
      * A limit on concurrent transfers. Downloads have their own, so that they cannot crowd out sends.
@@ -138,10 +146,36 @@ final class KnownTransfers {
         return past == null ? Optional.empty() : past.outcome();
     }
 
-    /** Transfers of this node, also such as are over, of whose members more is known than when this was last asked. */
-    List<TransferId> takeChanged() {
-        List<TransferId> ids = List.copyOf(changed);
-        changed.clear();
+    /**
+     * Transfers of this node, including ended ones, whose results have changed since they were last returned. The host builds the outcome
+     * for each, which takes time in proportion to the members, so the progress of a large transfer is returned less often.
+     */
+    List<TransferId> takeChanged(long nowNanos) {
+        if (changed.isEmpty()) {
+            return List.of();
+        }
+        List<TransferId> ids = new ArrayList<>();
+        for (TransferId id : changed) {
+            TransferRecord transfer = active.get(id);
+            if (transfer == null || transfer.results.isComplete()) {
+                ids.add(id);
+            } else if (nowNanos >= transfer.outcomeDueNanos) {
+                ids.add(id);
+                transfer.outcomeDueNanos =
+                        nowNanos + transfer.results.memberCount() / MEMBERS_PER_PAUSE * OUTCOME_PAUSE.toNanos();
+            }
+        }
+        ids.forEach(changed::remove);
         return ids;
+    }
+
+    /** When {@link #takeChanged} returns what it has held back, or {@link TreeProtocol#NEVER}. */
+    long nextChangedNanos() {
+        long next = TreeProtocol.NEVER;
+        for (TransferId id : changed) {
+            TransferRecord transfer = active.get(id);
+            next = transfer == null ? next : Math.min(next, transfer.outcomeDueNanos);
+        }
+        return next;
     }
 }

@@ -270,6 +270,10 @@ final class MemberResults {
         return members.containsKey(member.name());
     }
 
+    int size() {
+        return members.size();
+    }
+
     /** Whether it is known what became of all members. */
     boolean isComplete() {
         return rosterCovered && open == 0;

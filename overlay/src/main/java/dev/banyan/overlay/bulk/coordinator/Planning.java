@@ -81,6 +81,9 @@ final class Planning {
         if (transfer.plan != null) {
             transfer.planUntold.put(peer, 0);
         }
+        if (transfer.arriving != null) {
+            transfer.planMissed.add(peer);
+        }
     }
 
     /** One part in each turn: a large plan at once would hold up the event loop. */
@@ -137,6 +140,9 @@ final class Planning {
         neighbourhood.passOn(message, from);
         if (parts.isComplete()) {
             transfer.arriving = null;
+            transfer.planMissed.remove(from);
+            transfer.planMissed.forEach(peer -> transfer.planUntold.put(peer, 0));
+            transfer.planMissed.clear();
             follow(transfer, parts.plan());
         }
         return Optional.empty();

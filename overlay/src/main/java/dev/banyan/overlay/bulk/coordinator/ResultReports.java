@@ -208,6 +208,11 @@ final class ResultReports {
         return silent;
     }
 
+    /** The number of members whose results are known here. */
+    int memberCount() {
+        return results.size();
+    }
+
     /** Whether the member is one of the transfer's. */
     boolean knows(NodeId member) {
         return results.knows(member);

@@ -358,7 +358,7 @@ public final class TransferCoordinator {
         }
         lifecycle.makeRoom();
         leaving.update(nowNanos);
-        transfers.takeChanged().forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
+        transfers.takeChanged(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
         return effects.take();
     }
 
@@ -398,11 +398,19 @@ public final class TransferCoordinator {
     public long nextWakeNanos() {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
+        wake = Math.min(wake, transfers.nextChangedNanos());
         for (TransferRecord transfer : transfers.all()) {
             wake = Math.min(wake, transfer.nextWakeNanos(nowNanos));
             wake = Math.min(wake, planning.nextWakeNanos(transfer, nowNanos));
         }
         return wake;
+    }
+
+    /** Estimates how many members receive a transfer. */
+    public int recipientCount(TransferHeader header) {
+        return header.recipients().areAll()
+                ? roster.groupSize()
+                : header.recipients().names().size();
     }
 
     /** A number for a fetch of the content that is higher than all that this node knows. */

@@ -52,6 +52,9 @@ final class TransferRecord {
     /** Neighbours that were not told all of it yet, and from which seat on. */
     final TreeMap<NodeId, Integer> planUntold = new TreeMap<>();
 
+    /** Neighbours that connected while {@link #arriving} was incomplete, and so have missed parts of it. */
+    final TreeSet<NodeId> planMissed = new TreeSet<>();
+
     /** Parts of a newer plan. */
     @Nullable
     PlanParts arriving;
@@ -61,6 +64,9 @@ final class TransferRecord {
 
     long measuredNanos;
     boolean begun;
+
+    /** At the source: the earliest time for reporting mere progress to the host again. */
+    long outcomeDueNanos = Long.MIN_VALUE;
 
     TransferLimit limit;
 
@@ -218,6 +224,7 @@ final class TransferRecord {
     boolean lose(NodeId peer) {
         inlinePeers.remove(peer);
         planUntold.remove(peer);
+        planMissed.remove(peer);
         results.lose(peer);
         return partners.remove(peer) != null && forget(peer);
     }

@@ -75,7 +75,18 @@ public final class TransferCore {
      */
     public static TransferCore recovering(
             TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom) {
+        return recovering(header, settings, learntFrom, 1);
+    }
+
+    /**
+     * As {@link #recovering(TransferHeader, TransferSettings, Optional)}, as one of many recipients.
+     *
+     * @param recipients an estimate of their number; the more, the longer this node waits before it turns to the source against the plan
+     */
+    public static TransferCore recovering(
+            TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
         TransferCore core = new TransferCore(header, settings, false, learntFrom);
+        core.upstreams.recipients(recipients);
         core.state.recovering = true;
         return core;
     }

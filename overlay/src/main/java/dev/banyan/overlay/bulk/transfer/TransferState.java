@@ -44,6 +44,8 @@ final class TransferState {
     private @Nullable BitSet[] stripeChunks;
     /** When the upstream of each stripe was last seen at work. */
     long[] activeNanos;
+    /** When a chunk of each stripe last came from its upstream; {@link Long#MIN_VALUE} before the first. */
+    long[] cameNanos;
     /** How long one chunk of each stripe lets wait for the next, of late: the longest, decaying with each that comes sooner. */
     private long[] gapNanos;
     /** Most stripes so far: a window does not shrink. */
@@ -70,6 +72,7 @@ final class TransferState {
         this.upstreams = new BulkPeer[header.stripes()];
         this.stripeChunks = new BitSet[header.stripes()];
         this.activeNanos = new long[header.stripes()];
+        this.cameNanos = never(header.stripes());
         this.gapNanos = new long[header.stripes()];
         this.stripesMost = header.stripes();
     }
@@ -82,11 +85,18 @@ final class TransferState {
         upstreams = new BulkPeer[stripes];
         stripeChunks = new BitSet[stripes];
         activeNanos = new long[stripes];
+        cameNanos = never(stripes);
         long longest = longestGapNanos();
         gapNanos = new long[stripes];
         Arrays.fill(gapNanos, longest);
         stripesMost = Math.max(stripesMost, stripes);
         chunks.deal(stripes);
+    }
+
+    private static long[] never(int stripes) {
+        long[] nanos = new long[stripes];
+        Arrays.fill(nanos, Long.MIN_VALUE);
+        return nanos;
     }
 
     /** The end of the stream is known. */
@@ -149,6 +159,7 @@ final class TransferState {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
         gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
         activeNanos[stripe] = nowNanos;
+        cameNanos[stripe] = nowNanos;
     }
 
     /** How long nothing may come of the stripe before that means anything: lines are slow, and chunks large. */

@@ -26,6 +26,13 @@ final class UpstreamChoice {
     /** Times that the time for a pure relay is doubled at most. */
     private static final int VAIN_MAX = 5;
 
+    /** Up to so many recipients, the source gets no {@linkplain #sparesSource grace period}. */
+    private static final int FEW_RECIPIENTS = 64;
+    /** The grace period grows by one plan patience for so many more recipients. */
+    private static final int RECIPIENTS_PER_PATIENCE = 16;
+
+    private static final int GRACE_PATIENCES_MAX = 30;
+
     /** What has become of one stripe since its plan came. */
     private static final class Turn {
         /** The link over which it was last taken by the plan: if that is given up, the plan was wrong. */
@@ -55,12 +62,36 @@ final class UpstreamChoice {
     private Turn[] turns;
 
     private boolean begun;
+    private boolean wasPlanned;
     private long patienceEndsNanos;
+    private long graceNanos;
+    private long graceBeganNanos;
 
     UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
         this.state = state;
         this.learntFrom = learntFrom;
         this.turns = Turn.ofEach(state.stripeCount());
+    }
+
+    /** Sets the approximate number of recipients. */
+    void recipients(int count) {
+        int patiences = Math.min(GRACE_PATIENCES_MAX, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_PATIENCE);
+        graceNanos = state.header.isPlanned()
+                ? patiences * state.settings.planPatience().toNanos()
+                : 0;
+    }
+
+    /**
+     * Whether the stripe must not be taken from the source unless the plan says so. In a large group, and more so on overloaded machines,
+     * the plan and the first chunks take many seconds to reach everybody. The source's tree neighbours would meanwhile each take a whole copy
+     * from it, and slow down the stripes that all others wait for. So they turn to it only when the stripe has stalled for a grace period.
+     */
+    private boolean sparesSource(int stripe) {
+        return state.nowNanos < graceEndsNanos(stripe);
+    }
+
+    private long graceEndsNanos(int stripe) {
+        return graceNanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + graceNanos;
     }
 
     /** There is a plan, or another one: who is to push each stripe. */
@@ -73,6 +104,11 @@ final class UpstreamChoice {
 
     /** A stripe without upstream waits so long for the plan, and then for the links that it wants. */
     private void beginPatience() {
+        if (!begun || !wasPlanned) {
+            // Not for later plans, which would extend it without end.
+            graceBeganNanos = state.nowNanos;
+        }
+        wasPlanned = isPlanned();
         begun = true;
         patienceEndsNanos = state.header.isPlanned() ? afterPatienceNanos() : state.nowNanos;
     }
@@ -179,6 +215,9 @@ final class UpstreamChoice {
             if (current == null && turns[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
                 next = Math.min(next, turns[stripe].sourceNanos);
             }
+            if (begun && sparesSource(stripe) && needsUpstream(stripe)) {
+                next = Math.min(next, graceEndsNanos(stripe));
+            }
             if (turns[stripe].returnsNanos > state.nowNanos && needsUpstream(stripe)) {
                 next = Math.min(next, turns[stripe].returnsNanos);
             }
@@ -257,7 +296,8 @@ final class UpstreamChoice {
      * and what is missing for a moment others are about to have: it is left alone for longer than an upstream that waits itself.
      */
     boolean mayUseSource(int stripe) {
-        return !isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourcePatienceNanos();
+        return !sparesSource(stripe)
+                && (!isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourcePatienceNanos());
     }
 
     /** Who is upstream by the plan and has nothing to give yet may be far from the source, or be looking for another way itself. */
@@ -373,7 +413,7 @@ final class UpstreamChoice {
         BulkPeer relay = null;
         BulkPeer likely = null;
         for (BulkPeer link : preferred()) {
-            if (state.leadsToSource(link) && state.nowNanos < turns[stripe].sourceNanos) {
+            if (state.leadsToSource(link) && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
             if (isDefault(link)) {
@@ -395,7 +435,7 @@ final class UpstreamChoice {
     private @Nullable BulkPeer otherThan(int stripe, BulkPeer current) {
         boolean vain = waitsForThisNode(stripe, current);
         if (!vain && !isIdle(stripe, current)) {
-            return isPlanned() ? null : learntFromInsteadOf(stripe, current);
+            return isPlanned() || sparesSource(stripe) ? null : learntFromInsteadOf(stripe, current);
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         boolean holdsBack = current.offersOf(missing) > 0;
@@ -403,7 +443,7 @@ final class UpstreamChoice {
         boolean pullable = false;
         BulkPeer relay = null;
         for (BulkPeer link : preferred()) {
-            if (state.leadsToSource(link) && !holdsBack && !mayUseSource(stripe)) {
+            if (state.leadsToSource(link) && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
             int offers = link == current ? 0 : link.offersOf(missing);

@@ -141,7 +141,11 @@ public final class GroupCore {
     public TransferCore newTransfer(CoordinatorEffect.Start start) {
         return start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
-                : TransferCore.recovering(start.header(), settings.transfer(), start.learntFrom());
+                : TransferCore.recovering(
+                        start.header(),
+                        settings.transfer(),
+                        start.learntFrom(),
+                        directory.recipientCount(start.header()));
     }
 
     /**

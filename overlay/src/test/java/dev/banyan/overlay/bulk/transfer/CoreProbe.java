@@ -42,6 +42,14 @@ final class CoreProbe {
         return receiver(Fixtures.header(HEADER.source(), HEADER.fileBytes(), stripes), settings);
     }
 
+    /** As {@link #striped}, as one of so many recipients. */
+    static CoreProbe oneOf(int recipients, int stripes) {
+        TransferHeader header = Fixtures.header(HEADER.source(), HEADER.fileBytes(), stripes);
+        return new CoreProbe(
+                        TransferCore.recovering(header, Fixtures.settings(), Optional.of(header.source()), recipients))
+                .recovered(Bitmap.none(300), Bitmap.none(PAGES));
+    }
+
     static CoreProbe receiver() {
         return receiver(Fixtures.settings());
     }

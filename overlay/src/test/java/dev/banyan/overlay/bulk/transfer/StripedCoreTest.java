@@ -38,6 +38,26 @@ class StripedCoreTest {
     }
 
     @Test
+    void inALargeGroupALatePlanDoesNotMakeTheSourceSendAnotherCopy() {
+        CoreProbe neighbour = CoreProbe.oneOf(1000, 2).open(UP, "s", LinkRole.PARENT, ALL);
+        neighbour.after(20 * PATIENCE_MILLIS).planned("s", "x").after(20 * PATIENCE_MILLIS);
+        assertThat(neighbour.upstreamLink(0)).as("planned").hasValue(UP);
+        assertThat(neighbour.upstreamLink(1)).as("the planned link is late").isEmpty();
+    }
+
+    @Test
+    void inALargeGroupTheSourceReplacesOnlyAStripeThatHasStalledForLong() {
+        CoreProbe neighbour =
+                CoreProbe.oneOf(1000, 2).open(UP, "s", LinkRole.PARENT, ALL).pages(UP);
+        neighbour.open(OTHER, "x", LinkRole.PARENT, ALL).planned("s", "x");
+        neighbour.after(100).take(OTHER, 1).after(29 * PATIENCE_MILLIS);
+        assertThat(neighbour.upstreamLink(1)).hasValue(OTHER);
+        assertThat(neighbour.frames(UP, BulkFrame.Request.class)).isEmpty();
+        assertThat(neighbour.core.nextWakeNanos()).isLessThanOrEqualTo((100 + 30 * PATIENCE_MILLIS) * Fixtures.MILLI);
+        assertThat(neighbour.after(PATIENCE_MILLIS).upstreamLink(1)).hasValue(UP);
+    }
+
+    @Test
     void asksForATickWhenItsPatienceEnds() {
         node.openParent(ALL);
         assertThat(node.core.nextWakeNanos()).isEqualTo(PATIENCE_MILLIS * Fixtures.MILLI);
