@@ -116,7 +116,14 @@ public final class SimNode implements SimProcess {
         this.shell = new SimShell(self.id(), surroundings.sizes());
         LivenessSettings liveness = settings.liveness();
         this.links = new SimLinks(shell, liveness, surroundings.calm());
-        this.tree = new SimTree(shell, this, builder, links, surroundings.beacons(), surroundings.addresses());
+        this.tree = new SimTree(
+                shell,
+                this,
+                builder,
+                links,
+                surroundings.beacons(),
+                surroundings.addresses(),
+                settings.network().linkBuffers().lowWaterBytes());
         this.group =
                 new GroupCore(self, attachment, settings.group(), new GroupCore.Host(tree, tree, tree, this::newLive));
         this.transfers = new SimTransfers(shell, group, links, settings, random, surroundings.origin());
@@ -352,6 +359,7 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean linkDrained(SimEvent.LinkDrained event) {
+            tree.drained(event.link(), event.unsentBytes());
             transfers.drained(event.link(), event.unsentBytes());
             if (live != null) {
                 live.drained(event.link(), event.unsentBytes());

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.TransferActions;
+import dev.banyan.overlay.group.core.TreeBacklog;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
@@ -51,20 +52,44 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     /** A link as the group, by number, and as the engine knows it. */
-    private static final class At {
+    private final class At implements TreeBacklog.Wire {
         final int number;
         final long link;
         final NodeId peer;
         /** Of the peer in the engine. */
         final int index;
 
+        final TreeBacklog backlog = new TreeBacklog(this);
+
         boolean open;
+        /** Counts what the backlog writes; the engine corrects it when the link has drained. */
+        long unsentBytes;
 
         At(int number, long link, NodeId peer) {
             this.number = number;
             this.link = link;
             this.peer = peer;
             this.index = SimNames.index(peer);
+        }
+
+        @Override
+        public boolean isWritable() {
+            return unsentBytes <= lowWaterBytes;
+        }
+
+        @Override
+        public void write(TransferMessage message) {
+            write(new SimWire.Directory(message), shell.sizes.directory(message));
+        }
+
+        @Override
+        public void write(StateMessage message) {
+            write(new SimWire.State(message), shell.sizes.state(message));
+        }
+
+        private void write(SimWire message, int payloadBytes) {
+            unsentBytes += SimWire.FRAME_BYTES + payloadBytes;
+            simLinks.send(link, message, SimWire.FRAME_BYTES + payloadBytes);
         }
     }
 
@@ -74,6 +99,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final SimLinks simLinks;
     private final Beacons beacons;
     private final ToIntFunction<NodeId> addresses;
+    /** The engine reports that a link has drained only if more than this was written to it. */
+    private final long lowWaterBytes;
+
     private final FromBuilder fromBuilder = new FromBuilder();
     private final TreeMap<NodeId, Long> offers = new TreeMap<>();
     /** A handful, looked through for every message. */
@@ -86,7 +114,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             BuilderCore builder,
             SimLinks simLinks,
             Beacons beacons,
-            ToIntFunction<NodeId> addresses) {
+            ToIntFunction<NodeId> addresses,
+            long lowWaterBytes) {
+        this.lowWaterBytes = lowWaterBytes;
         this.shell = shell;
         this.node = node;
         this.builder = builder;
@@ -183,6 +213,14 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return at != null;
     }
 
+    void drained(long link, long unsentBytes) {
+        At at = at(link);
+        if (at != null) {
+            at.unsentBytes = unsentBytes;
+            at.backlog.resume();
+        }
+    }
+
     private void open(At at) {
         at.open = true;
         simLinks.opened(at.link, this);
@@ -238,6 +276,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void close(int number, String reason) {
         At at = at(number);
         if (at != null) {
+            at.backlog.flush();
             links.remove(at);
             simLinks.close(at.link, reason);
         }
@@ -305,8 +344,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void send(int number, TransferMessage message) {
         At at = at(number);
         if (at != null) {
-            int bytes = SimWire.FRAME_BYTES + shell.sizes.directory(message);
-            simLinks.send(at.link, new SimWire.Directory(message), bytes);
+            at.backlog.send(message);
         }
     }
 
@@ -314,7 +352,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void send(int number, StateMessage message) {
         At at = at(number);
         if (at != null) {
-            simLinks.send(at.link, new SimWire.State(message), SimWire.FRAME_BYTES + shell.sizes.state(message));
+            at.backlog.send(message);
         }
     }
 

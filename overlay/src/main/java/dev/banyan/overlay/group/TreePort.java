@@ -1,10 +1,13 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.group.core.TreeBacklog;
 import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
 import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One tree link, from the order to dial or accept it until it is closed. What is sent before it opens waits; the core sends a bounded
  * number of messages to a child it has just accepted. On the group's event loop only.
  */
-final class TreePort implements LinkListener {
+final class TreePort implements LinkListener, TreeBacklog.Wire {
     private static final int WAITING_MAX = 64;
 
     /** A message that becomes a frame when it is known what both ends of the link speak. */
@@ -33,6 +36,7 @@ final class TreePort implements LinkListener {
     private final TreePorts owner;
     private final int number;
     private final List<Message> waiting = new ArrayList<>();
+    private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     /** Why this node has closed it; null while it has not. */
     private @Nullable String closeReason;
@@ -40,6 +44,26 @@ final class TreePort implements LinkListener {
     TreePort(TreePorts owner, int number) {
         this.owner = owner;
         this.number = number;
+    }
+
+    /** The way for transfer and state messages, which may have to wait for room. */
+    TreeBacklog backlog() {
+        return backlog;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return link == null || link.writable();
+    }
+
+    @Override
+    public void write(TransferMessage message) {
+        send(version -> owner.frames().encode(message, version));
+    }
+
+    @Override
+    public void write(StateMessage message) {
+        send(version -> owner.frames().encode(message, version));
     }
 
     void send(Message message) {
@@ -73,6 +97,7 @@ final class TreePort implements LinkListener {
 
     /** Closes by this node's own decision; no event follows. */
     void close(String reason) {
+        backlog.flush();
         closeReason = reason;
         waiting.clear();
         if (link != null) {
@@ -139,6 +164,11 @@ final class TreePort implements LinkListener {
     public void drained(Link drained) {
         if (closeReason == null) {
             owner.live().linkDrained(number);
+            if (!backlog.isEmpty()) {
+                // One message now and the rest after the streams' turn, so that neither starves the other.
+                backlog.writeNext();
+                owner.group().later(backlog::resume);
+            }
         }
     }
 

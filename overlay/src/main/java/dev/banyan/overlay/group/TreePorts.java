@@ -52,6 +52,10 @@ final class TreePorts {
         return group.loop();
     }
 
+    TreeFrames frames() {
+        return frames;
+    }
+
     LiveShell live() {
         return group.live();
     }
@@ -129,14 +133,14 @@ final class TreePorts {
     void send(int number, TransferMessage message) {
         TreePort port = ports.get(number);
         if (port != null) {
-            port.send(version -> frames.encode(message, version));
+            port.backlog().send(message);
         }
     }
 
     void send(int number, StateMessage message) {
         TreePort port = ports.get(number);
         if (port != null) {
-            port.send(version -> frames.encode(message, version));
+            port.backlog().send(message);
         }
     }
 

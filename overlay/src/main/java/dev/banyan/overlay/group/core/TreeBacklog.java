@@ -1,0 +1,142 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.overlay.state.core.StateMessage;
+import java.util.ArrayDeque;
+
+/**
+ * Applies back-pressure to the announcements and plans of one tree link. A new neighbour is sent those of all kept transfers, which in a
+ * large group is more than a link may buffer, and would delay the root's heartbeats on a slow link.
+ *
+ * <ul>
+ *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
+ *       neighbour knows a transfer before anything refers to it, and knows all offers when the first state message arrives.
+ *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. Unsent parts are dropped when a newer
+ *       plan replaces theirs or the transfer ends.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+public final class TreeBacklog {
+    /** The link. */
+    public interface Wire {
+        /** Whether the link has room. After false, the host calls {@link TreeBacklog#resume} when it has room again. */
+        boolean isWritable();
+
+        /** Writes a message, whether or not the link has room. */
+        void write(TransferMessage message);
+
+        /** Writes a message, whether or not the link has room. */
+        void write(StateMessage message);
+    }
+
+    /** Beyond this, messages are written regardless, and the link's own limit disconnects a peer that does not read. */
+    static final int MESSAGES_MAX = 16_384;
+
+    /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
+    static final int PLANS_MAX = 512;
+
+    private final Wire wire;
+    private final ArrayDeque<Runnable> ordered = new ArrayDeque<>(0);
+    /** The unsent parts of one plan per transfer, the most recent plan first. No element is empty. */
+    private final ArrayDeque<ArrayDeque<TransferMessage.Plan>> plans = new ArrayDeque<>(0);
+
+    public TreeBacklog(Wire wire) {
+        this.wire = wire;
+    }
+
+    /** Writes or queues a message. */
+    public void send(TransferMessage message) {
+        if (message instanceof TransferMessage.Plan part) {
+            queue(part);
+            resume();
+            return;
+        }
+        if (message instanceof TransferMessage.Ended ended) {
+            plans.removeIf(parts -> parts.element().id().equals(ended.id()));
+        }
+        if (ordered.isEmpty() && (!(message instanceof TransferMessage.Announce) || wire.isWritable())) {
+            wire.write(message);
+        } else {
+            queue(() -> wire.write(message));
+        }
+    }
+
+    /** Writes a message, or queues it behind the announcements that are waiting. */
+    public void send(StateMessage message) {
+        if (ordered.isEmpty()) {
+            wire.write(message);
+        } else {
+            queue(() -> wire.write(message));
+        }
+    }
+
+    private void queue(Runnable write) {
+        ordered.add(write);
+        if (ordered.size() > MESSAGES_MAX) {
+            ordered.remove().run();
+        }
+    }
+
+    private void queue(TransferMessage.Plan part) {
+        for (ArrayDeque<TransferMessage.Plan> parts : plans) {
+            TransferMessage.Plan queued = parts.element();
+            if (queued.id().equals(part.id())) {
+                int order = versionOf(part).compareTo(versionOf(queued));
+                if (order == 0 && parts.stream().noneMatch(other -> other.first() == part.first())) {
+                    parts.add(part);
+                }
+                if (order <= 0) {
+                    return;
+                }
+                plans.remove(parts);
+                break;
+            }
+        }
+        ArrayDeque<TransferMessage.Plan> parts = new ArrayDeque<>();
+        parts.add(part);
+        plans.addFirst(parts);
+        if (plans.size() > PLANS_MAX) {
+            plans.removeLast();
+        }
+    }
+
+    private static StripePlan.Version versionOf(TransferMessage.Plan part) {
+        return new StripePlan.Version(part.epoch(), part.root());
+    }
+
+    /** Whether nothing is waiting. */
+    public boolean isEmpty() {
+        return ordered.isEmpty() && plans.isEmpty();
+    }
+
+    /** Writes waiting messages while the link has room. */
+    public void resume() {
+        while (!isEmpty() && wire.isWritable()) {
+            writeNext();
+        }
+    }
+
+    /** Writes the next waiting message, if there is one, whether or not the link has room. */
+    public void writeNext() {
+        if (!ordered.isEmpty()) {
+            ordered.remove().run();
+        } else if (!plans.isEmpty()) {
+            ArrayDeque<TransferMessage.Plan> parts = plans.element();
+            TransferMessage.Plan part = parts.remove();
+            if (parts.isEmpty()) {
+                plans.remove();
+            }
+            wire.write(part);
+        }
+    }
+
+    /** Writes everything but plans, because the link is about to be closed in an orderly way. */
+    public void flush() {
+        plans.clear();
+        while (!ordered.isEmpty()) {
+            writeNext();
+        }
+    }
+}
