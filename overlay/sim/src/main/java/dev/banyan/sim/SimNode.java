@@ -286,7 +286,6 @@ public final class SimNode implements SimProcess {
         }
 
         private void know(List<NodeId> oldestFirst) {
-            tree.build(new Input.ContactsChanged(oldestFirst));
             group.contacts(shell.now(), oldestFirst);
         }
 

@@ -386,6 +386,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         node.changed(event);
     }
 
+    @Override
+    public void nameTaken(String reason) {
+        throw new IllegalStateException(reason);
+    }
+
     // ---- transfers and streams
 
     @Override

@@ -362,6 +362,11 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void lookInStore(CoordinatorEffect.LookInStore effect) {}
 
     @Override
+    public void nameTaken(String reason) {
+        throw new AssertionError(reason);
+    }
+
+    @Override
     public void closePublishers() {}
 
     @Override

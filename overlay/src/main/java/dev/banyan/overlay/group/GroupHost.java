@@ -9,6 +9,7 @@ import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
  * @param dataAddress where the node accepts links, {@code host:port}
  * @param publisherNumbers numbers the node's publishers
  * @param treeListener receives the group's name and each change of its tree, on the event loop; must not block
+ * @param giveUp stops the node, for the given reason; must not block
  * @param founder whether this node has no seeds and joins for the first time, so that no member can be older
  */
 public record GroupHost(
@@ -28,6 +30,7 @@ public record GroupHost(
         TransferSettings transferSettings,
         AtomicInteger publisherNumbers,
         BiConsumer<String, TreeEvent> treeListener,
+        Consumer<String> giveUp,
         boolean founder,
         LongSupplier nanoClock) {
 

@@ -397,6 +397,11 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
+    public void nameTaken(String reason) {
+        host.giveUp().accept(reason);
+    }
+
+    @Override
     public void closePublishers() {
         later(live::closePublishers);
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.tree.actor.TreeBuilder;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
@@ -29,6 +30,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         this.group = group;
         this.suspended = suspended;
         context.watch(builder);
+        group.tell(GroupCore::register);
     }
 
     /**

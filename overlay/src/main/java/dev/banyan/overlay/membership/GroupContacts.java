@@ -1,7 +1,6 @@
 package dev.banyan.overlay.membership;
 
 import dev.banyan.tree.actor.TreeBuilder;
-import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** Tells one tree builder who its group's members are, oldest cluster member first, whenever that changes. */
+/** Reports the core nodes of one group, oldest cluster member first, whenever that changes. */
 public final class GroupContacts extends AbstractBehavior<GroupContacts.Command> {
     /** What the actor is told. */
     public sealed interface Command {}
@@ -66,10 +65,10 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
      *
      * @param group name of the group
      * @param self this node
-     * @param tree the tree builder to list and to tell
+     * @param tree the tree builder to list
      * @param settle how long a node that knows nobody else waits before it takes itself for alone, zero for a founder; empty for one
      *     that knew others before: it goes by those until it knows others again
-     * @param told hears what the tree builder was told last
+     * @param told receives the members whenever they change
      */
     public record Wiring(
             String group,
@@ -237,7 +236,6 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         if ((settled || knowsOthers) && !contacts.equals(told)) {
             told = contacts;
             wiring.told().accept(contacts);
-            wiring.tree().tell(new TreeBuilder.FromHost(new Input.ContactsChanged(contacts)));
         }
         return this;
     }

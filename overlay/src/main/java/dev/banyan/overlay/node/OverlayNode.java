@@ -471,6 +471,7 @@ public final class OverlayNode implements Overlay {
                     settings.transfer(),
                     publisherNumbers,
                     control::treeChanged,
+                    OverlayNode.this::giveUp,
                     !again
                             && settings.seeds().isEmpty()
                             && state.map(StateDirectory::members)

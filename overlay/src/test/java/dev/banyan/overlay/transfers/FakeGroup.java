@@ -31,6 +31,7 @@ public final class FakeGroup implements GroupContext {
             null,
             new AtomicInteger(),
             (group, event) -> {},
+            reason -> {},
             false,
             System::nanoTime);
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();

@@ -228,6 +228,11 @@ public final class Attachment implements TreeProtocol {
         parts.roster.forEach(visitor);
     }
 
+    /** Whether a member is below this node. */
+    public boolean hasInSubtree(NodeId member) {
+        return parts.roster.contains(member);
+    }
+
     /** Members of the subtree, this node not counted. */
     public int subtreeSize() {
         return parts.roster.size();

@@ -84,6 +84,7 @@ final class Departure {
             actions.resultsUnheard(unanswered);
         }
         step = Step.TREE;
+        group.deregister();
         Input leave = new Input.LeaveRequested();
         actions.tellBuilder(leave);
         group.tellTree(leave);

@@ -46,6 +46,9 @@ public interface GroupActions {
     /** Reports a change of the tree on this node. */
     void changed(TreeEvent event);
 
+    /** An older live member has this node's name, so this node must stop. Called at most once. */
+    void nameTaken(String reason);
+
     /** Closes the publishers of a leaving node. {@link GroupCore#publishersClosed} follows when their last messages are in the logs. */
     void closePublishers();
 

@@ -13,6 +13,8 @@ import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.overlay.live.core.LiveCore;
 import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.MemberTableListener;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -28,16 +30,15 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
+import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>While a file is on its way through this node, the node keeps its parent as long as that works.
  *   <li>The root counts all members: it tells transfers and streams who came and who was struck.
  *   <li>A receiver first finds out what it has of a file: until then nobody is asked for it.
- *   <li>A node leaves its streams first, then its transfers, then the tree.
+ *   <li>The attachment and the tree builder get the same {@link Contacts}.
+ *   <li>A node leaves its streams first, then its transfers, then the member table and the tree.
  * </ul>
  *
  * <p>A pure state machine: one thread, time and input in, calls to its {@link Host} out. Time is monotonic and never decreases.
@@ -83,6 +85,9 @@ public final class GroupCore {
     private final StateActions stateActions;
     private final Supplier<StreamHost> streamHost;
     private final TreeLinks links = new TreeLinks();
+    private final MemberEntry ownEntry;
+    private final MemberTable memberTable;
+    private final Contacts contacts;
     private final Departure departure;
     private final TreeEffects treeEffects;
     private final TransferEffects transferEffects;
@@ -100,6 +105,7 @@ public final class GroupCore {
     private boolean handling;
     private boolean root;
     private boolean movesHeld;
+    private boolean registered;
 
     /**
      * A node that is not in the tree yet.
@@ -115,6 +121,12 @@ public final class GroupCore {
         this.actions = host.group();
         this.stateActions = host.state();
         this.streamHost = host.streams();
+        this.ownEntry = new MemberEntry(
+                this.self,
+                this.self.isDialable() ? self.dataAddress() : this.self.displayAddress(),
+                WireVersions.OWN.newest());
+        this.memberTable = new MemberTable(this.self);
+        this.contacts = new Contacts(this.self, attachment, memberTable);
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
         this.treeEffects = new TreeEffects(this, links, actions);
         this.transferEffects = new TransferEffects(this, links, actions, host.transfers());
@@ -196,29 +208,49 @@ public final class GroupCore {
     /** When the core wants a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         long next = Math.min(attachment.nextWakeNanos(), directoryWakeNanos);
-        next = Math.min(next, departure.nextWakeNanos());
+        next = Math.min(next, Math.min(departure.nextWakeNanos(), contacts.nextWakeNanos()));
         next = state == null ? next : Math.min(next, state.nextWakeNanos());
         return streams == null ? next : Math.min(next, streams.core().nextWakeNanos());
     }
 
     // ---- the tree
 
-    /** The group as the membership service sees it now, oldest member first, this node included. */
+    /** Writes this node's entry in the member table, which {@link #leave} removes. Further calls have no effect. */
+    public void register(long now) {
+        if (!registered) {
+            registered = true;
+            put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(ownEntry.encode()));
+        }
+    }
+
+    /** The core nodes of the group as the cluster sees them now, oldest first, including this node. */
     public void contacts(long now, List<NodeId> oldestFirst) {
         begin(now);
-        carryOut(directory.group(now, oldestFirst));
-        tellTree(new Input.ContactsChanged(oldestFirst));
+        contacts.clusterChanged(oldestFirst);
+        updateContacts();
         finish();
     }
 
     /** A seed has named members of the group, in no order; some may be dead. Empty if the seed knows none. */
     public void introduced(long now, List<NodeId> members) {
-        List<NodeId> oldestFirst = Stream.concat(members.stream(), Stream.of(self))
-                .distinct()
-                .sorted(Comparator.comparing(NodeId::isEdge).thenComparingLong(NodeId::incarnation))
-                .toList();
-        actions.tellBuilder(new Input.ContactsChanged(oldestFirst));
-        contacts(now, oldestFirst);
+        begin(now);
+        contacts.introduced(members, now);
+        updateContacts();
+        finish();
+    }
+
+    /** The current contacts, oldest first: dialable members, including this node if it is one. Empty before the node has any. */
+    public List<NodeId> contacts() {
+        return contacts.members();
+    }
+
+    private void updateContacts() {
+        Optional<List<NodeId>> changed = contacts.update(nowNanos);
+        carryOut(directory.group(nowNanos, contacts.expected()));
+        changed.map(Input.ContactsChanged::new).ifPresent(input -> {
+            actions.tellBuilder(input);
+            tellTree(input);
+        });
     }
 
     /** The tree builder offers its candidates, nearest first; they replace those before. */
@@ -378,7 +410,8 @@ public final class GroupCore {
     private StateCore values() {
         StateCore there = state;
         if (there == null) {
-            there = new StateCore(self, settings.state(), stateActions);
+            there = new StateCore(self, settings.state(), stateActions, new FromMemberTable());
+            memberTable.readFrom(there);
             state = there;
             for (TreeLink link : links.all()) {
                 if (link.open) {
@@ -390,6 +423,36 @@ public final class GroupCore {
             }
         }
         return there;
+    }
+
+    private final class FromMemberTable implements MemberTableListener {
+        private final NameConflict conflict = new NameConflict(self);
+
+        @Override
+        public void changed(Entry entry, boolean alive) {
+            contacts.entryChanged(entry, alive, nowNanos);
+        }
+
+        @Override
+        public void forgotten(Entry entry) {
+            contacts.entryForgotten(entry, nowNanos);
+        }
+
+        @Override
+        public void overwritten(Entry other) {
+            MemberEntry.idOf(other)
+                    .flatMap(rival -> conflict.overwrittenBy(rival, nowNanos))
+                    .ifPresent(actions::nameTaken);
+        }
+    }
+
+    /** Removes this node's entry from the member table while its tree links are still open. */
+    void deregister() {
+        registered = true;
+        tellState(core -> {
+            core.put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.empty());
+            core.flushNow(nowNanos);
+        });
     }
 
     private void tellState(Consumer<StateCore> input) {
@@ -444,6 +507,9 @@ public final class GroupCore {
         if (state != null && state.nextWakeNanos() <= now) {
             state.tick(now);
         }
+        if (contacts.nextWakeNanos() <= now) {
+            updateContacts();
+        }
         departure.tick(now);
         finish();
     }
@@ -495,6 +561,8 @@ public final class GroupCore {
         if (event instanceof TreeEvent.RootChanged changed) {
             tellOfMembers();
             rootChanged(changed.root().equals(self));
+        } else if (event instanceof TreeEvent.ParentChanged) {
+            contacts.parentChanged(nowNanos);
         } else if (root && event instanceof TreeEvent.MemberAttached came) {
             if (!detached.isEmpty()) {
                 tellOfMembers();
@@ -573,7 +641,9 @@ public final class GroupCore {
             return;
         }
         root = isRoot;
+        contacts.rootChanged(isRoot, nowNanos);
         if (isRoot) {
+            carryOut(directory.group(nowNanos, contacts.expected()));
             List<RosterMember> members = new ArrayList<>();
             attachment.forEachInSubtree((member, parent) -> members.add(new RosterMember(member, Optional.of(parent))));
             carryOut(directory.membersAttached(nowNanos, members));

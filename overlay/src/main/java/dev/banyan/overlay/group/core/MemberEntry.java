@@ -1,5 +1,7 @@
 package dev.banyan.overlay.group.core;
 
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +16,7 @@ import java.util.Optional;
  */
 public record MemberEntry(NodeId id, String linkAddress, int version) {
     /** The name of the reserved state table. */
-    public static final String TABLE = "banyan.members";
+    public static final String TABLE = StateCore.MEMBER_TABLE;
 
     private static final int FIELDS = 4;
     private static final int BYTES_MAX = 1024;
@@ -32,7 +34,7 @@ public record MemberEntry(NodeId id, String linkAddress, int version) {
         }
         String text = new String(value.bytes(), StandardCharsets.UTF_8);
         String[] fields = text.split(" ", FIELDS + 1);
-        if (fields.length < FIELDS || text.chars().anyMatch(Character::isISOControl)) {
+        if (fields.length < FIELDS || hasControlCharacter(text)) {
             return Optional.empty();
         }
         try {
@@ -41,5 +43,19 @@ public record MemberEntry(NodeId id, String linkAddress, int version) {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the member that an entry of the table names; empty if the entry is a removal or malformed. */
+    static Optional<NodeId> idOf(Entry entry) {
+        return entry.value().flatMap(value -> decode(entry.owner(), value)).map(MemberEntry::id);
+    }
+
+    private static boolean hasControlCharacter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.state.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ final class Entries {
 
     private static final int BUCKET_SHIFT = Integer.SIZE - 8;
     private static final int WITHIN_BUCKET = (1 << BUCKET_SHIFT) - 1;
+    /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries reads few others. */
+    private static final int OWNER_TAG = 0xff;
+
     private static final int FIRST_PLACES = 16;
     private static final int FREE = 0;
 
@@ -26,6 +30,7 @@ final class Entries {
     private @Nullable Entry[] places = new Entry[FIRST_PLACES];
     private int count;
     private long bytes;
+    private long memberTableBytes;
 
     static int bucketOf(String owner) {
         return (int) (Digest.mix(owner.hashCode()) >>> (Long.SIZE - 8));
@@ -34,12 +39,21 @@ final class Entries {
     /** Never {@link #FREE}. Texts remember their hash codes, which are the same in every process. */
     private static int hash(String owner, String table) {
         int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET;
-        return bucketOf(owner) << BUCKET_SHIFT | Math.max(1, within);
+        return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG) | tagOf(owner);
+    }
+
+    private static int tagOf(String owner) {
+        return Math.max(1, (int) Digest.mix(owner.hashCode()) & OWNER_TAG);
     }
 
     /** What all entries take, in bytes. */
     long bytes() {
         return bytes;
+    }
+
+    /** The part of {@link #bytes} that the member table takes. */
+    long memberTableBytes() {
+        return memberTableBytes;
     }
 
     /** Of all entries in the bucket, and of what {@link #toggle} has added. */
@@ -89,20 +103,24 @@ final class Entries {
         int place = find(hash, entry.owner(), entry.table());
         Entry before = places[place];
         if (before != null) {
-            uncount(before);
+            account(before, -1);
         } else if (++count > hashes.length / 4 * 3) {
             grow();
             place = find(hash, entry.owner(), entry.table());
         }
         hashes[place] = hash;
         places[place] = entry;
-        digests[hash >>> BUCKET_SHIFT] ^= entry.digest();
-        bytes += entry.bytes();
+        account(entry, 1);
     }
 
-    private void uncount(Entry entry) {
+    /** @param sign 1 for an entry that is added, -1 for one that is removed */
+    private void account(Entry entry, int sign) {
         digests[bucketOf(entry.owner())] ^= entry.digest();
-        bytes -= entry.bytes();
+        long change = (long) sign * entry.bytes();
+        bytes += change;
+        if (entry.isOfMemberTable()) {
+            memberTableBytes += change;
+        }
     }
 
     private void grow() {
@@ -128,7 +146,7 @@ final class Entries {
         if (held == null) {
             return;
         }
-        uncount(held);
+        account(held, -1);
         count--;
         // Those behind it that it kept from a place nearer to their own move up.
         for (int next = after(free); hashes[next] != FREE; next = after(next)) {
@@ -145,7 +163,7 @@ final class Entries {
     /** All entries of one owner; a new list. */
     List<Entry> of(String owner) {
         List<Entry> own = new ArrayList<>();
-        forEach(bucketOf(owner), entry -> {
+        forEach(bucketOf(owner), OWNER_TAG, tagOf(owner), entry -> {
             if (entry.owner().equals(owner)) {
                 own.add(entry);
             }
@@ -155,17 +173,22 @@ final class Entries {
 
     /** All entries of a bucket, in any order; the visitor must not change them. */
     void forEach(int bucket, Consumer<Entry> visitor) {
+        forEach(bucket, 0, 0, visitor);
+    }
+
+    /** Visits the entries of a bucket whose hashes have {@code bits} under {@code mask}. */
+    private void forEach(int bucket, int mask, int bits, Consumer<Entry> visitor) {
         int first = home(bucket << BUCKET_SHIFT);
         int last = home(bucket << BUCKET_SHIFT | WITHIN_BUCKET);
         int place = first;
         for (int seen = 0; seen < hashes.length; seen++) {
-            Entry entry = places[place];
-            if (entry == null) {
+            int hash = hashes[place];
+            if (hash == FREE) {
                 if (seen >= last - first) {
                     return;
                 }
-            } else if (hashes[place] >>> BUCKET_SHIFT == bucket) {
-                visitor.accept(entry);
+            } else if (hash >>> BUCKET_SHIFT == bucket && (hash & mask) == bits) {
+                visitor.accept(Objects.requireNonNull(places[place]));
             }
             place = after(place);
         }

@@ -41,6 +41,10 @@ public record Entry(String owner, String table, long life, long number, long wri
         return table;
     }
 
+    boolean isOfMemberTable() {
+        return table.equals(StateCore.MEMBER_TABLE);
+    }
+
     Key key() {
         return new Key(owner, table);
     }

@@ -9,7 +9,7 @@ final class Neighbour {
     /** Whether the peer is this node's parent in the tree. */
     final boolean isParent;
     /** What is news for the peer, the oldest first. A value that changes often is in here once, and keeps nobody else waiting. */
-    final LinkedHashSet<Key> due = new LinkedHashSet<>();
+    LinkedHashSet<Key> due = new LinkedHashSet<>();
 
     /** Not before that time. */
     long nextNanos;

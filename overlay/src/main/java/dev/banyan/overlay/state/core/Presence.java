@@ -16,6 +16,11 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return stamp != other.stamp ? stamp > other.stamp : root > other.root;
     }
 
+    /** Whether the owner has left and its entries are dropped. Neighbours do not compare such a presence. */
+    boolean isForgotten() {
+        return gone && isVoid;
+    }
+
     boolean voids(Entry entry) {
         return isVoid && entry.life() <= life;
     }

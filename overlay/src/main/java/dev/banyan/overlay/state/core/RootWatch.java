@@ -7,42 +7,58 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
- * At the root of the group's tree, which alone knows all members: finds owners that have gone, and those that are back. An owner is missed for a
- * while first, since members that move to another parent are in no place for a moment, and a new root does not know all of them yet.
+ * On the root, which alone knows all members: finds the owners that have left, and those that are back. An owner must be missing for a while,
+ * because a member that changes its parent is briefly in no roster.
+ *
+ * <p>Every wrong verdict costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
+ * missing members are still returning, and while it misses half of a large group, since it is then probably the one that was cut off.
  */
 final class RootWatch {
-    private static final long MISSED_NANOS = 3_000_000_000L;
+    private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** The longest that a verdict is postponed, and the time for which a root counts as new. */
+    private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** With fewer members, wrong verdicts are cheap. */
+    private static final int MANY = 32;
 
-    /** By name, each with its lives: a new one may be here before the last one is struck. */
+    /** The incarnations by name: a new one may arrive before the previous one is evicted. */
     private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
-    /** Owners of entries that are no members, and since when; the earliest first. */
-    private final LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
+    /** The owners of entries that are not in the roster, and since when; earliest first. */
+    private LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
 
     private boolean isRoot;
+    private long newUntilNanos;
+    /** Until when the roster counts as growing. */
+    private long growingUntilNanos;
 
-    void begin(List<NodeId> present) {
+    void begin(List<NodeId> present, long nowNanos) {
+        end();
         isRoot = true;
-        members.clear();
-        missed.clear();
-        present.forEach(this::came);
+        newUntilNanos = nowNanos + MISSED_MAX_NANOS;
+        growingUntilNanos = nowNanos;
+        present.forEach(member -> came(member, nowNanos));
     }
 
     void end() {
         isRoot = false;
         members.clear();
-        missed.clear();
+        missed = new LinkedHashMap<>();
     }
 
     boolean isMember(String name) {
         return members.containsKey(name);
     }
 
-    void came(NodeId member) {
-        if (isRoot) {
-            members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
-            missed.remove(member.name());
+    void came(NodeId member, long nowNanos) {
+        if (!isRoot) {
+            return;
+        }
+        members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
+        boolean returned = missed.remove(member.name()) != null;
+        if (returned && (nowNanos < newUntilNanos || missed.size() >= MANY)) {
+            growingUntilNanos = nowNanos + MISSED_NANOS;
         }
     }
 
@@ -56,14 +72,14 @@ final class RootWatch {
         }
     }
 
-    /** There are entries of that owner that count as those of a member. */
+    /** The owner has entries that count as those of a member. */
     void look(String owner, long nowNanos) {
         if (isRoot && !members.containsKey(owner)) {
             missed.putIfAbsent(owner, nowNanos);
         }
     }
 
-    /** Owners that have been missed for long enough. */
+    /** Owners that have been missing for long enough. */
     List<String> takeGone(long nowNanos) {
         List<String> gone = new ArrayList<>();
         while (nextWakeNanos() <= nowNanos) {
@@ -75,8 +91,12 @@ final class RootWatch {
     }
 
     long nextWakeNanos() {
-        return missed.isEmpty()
-                ? TreeProtocol.NEVER
-                : missed.values().iterator().next() + MISSED_NANOS;
+        if (missed.isEmpty()) {
+            return TreeProtocol.NEVER;
+        }
+        long sinceNanos = missed.values().iterator().next();
+        long latestNanos = sinceNanos + MISSED_MAX_NANOS;
+        boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
+        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + MISSED_NANOS, growingUntilNanos));
     }
 }

@@ -5,11 +5,13 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A pure state machine: one thread, time and input in, calls of {@link StateActions} out. Time is monotonic and never decreases.
  */
 public final class StateCore {
+    /** The table in which members register. It has its own memory budget, so that applications cannot displace members. */
+    public static final String MEMBER_TABLE = "banyan.members";
+
+    /** Enough for the 200,000 members of a full roster. */
+    private static final long MEMBER_TABLE_BYTES_MAX = 32L << 20;
     /** A neighbour gets news at most so often, each value once. The first after a rest goes at once. */
     static final long NEWS_EVERY_NANOS = 50_000_000L;
     /** That part of the longest message is what is filled, since {@link #KEY_BYTES} is an estimate. A single longer value goes alone. */
@@ -42,7 +49,9 @@ public final class StateCore {
     private final QueryRouter questions;
     private final Reader reader = new Reader();
     private final Removals removals = new Removals();
-    private final Refusals refusals = new Refusals();
+    private final MemberTableListener memberTable;
+    private final Budget valueBudget;
+    private final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
     /** Of the values that this node writes: beyond that of any former life that others know of. */
     private long life;
     /** Of the last value that this node has written, in whichever table. */
@@ -53,8 +62,10 @@ public final class StateCore {
     private @Nullable Neighbour speaker;
 
     /** A member without neighbours that knows no value. */
-    public StateCore(NodeId self, StateSettings settings, StateActions actions) {
+    public StateCore(NodeId self, StateSettings settings, StateActions actions, MemberTableListener memberTable) {
         this.self = self.name();
+        this.memberTable = memberTable;
+        this.valueBudget = new Budget(settings.totalBytesMax(), this::valueBytes);
         this.rootDigest = Digest.mix(self.digest());
         this.settings = settings;
         this.actions = actions;
@@ -79,8 +90,9 @@ public final class StateCore {
             return Optional.empty();
         }
         Entry entry = new Entry(self, table, life, number + 1, writtenMillis, value);
-        if (!hasRoomFor(entry, before)) {
-            return Optional.of("the group's values use " + entries.bytes() + " bytes on this node; the limit is "
+        // This node's own entry in the member table is always accepted.
+        if (!entry.isOfMemberTable() && !valueBudget.hasRoomFor(entry, before)) {
+            return Optional.of("the group's values use " + valueBytes() + " bytes on this node; the limit is "
                     + settings.totalBytesMax() + " (banyan.state.memory)");
         }
         take(entry, null);
@@ -88,13 +100,12 @@ public final class StateCore {
         return Optional.empty();
     }
 
-    private boolean hasRoomFor(Entry entry, @Nullable Entry before) {
-        long more = (long) entry.bytes() - (before == null ? 0 : before.bytes());
-        return more <= 0 || more <= freeBytes();
+    private Budget budgetOf(Entry entry) {
+        return entry.isOfMemberTable() ? memberBudget : valueBudget;
     }
 
-    private long freeBytes() {
-        return settings.totalBytesMax() - entries.bytes();
+    private long valueBytes() {
+        return entries.bytes() - entries.memberTableBytes();
     }
 
     /**
@@ -118,6 +129,34 @@ public final class StateCore {
     /** This node's responder has failed; the member that asked learns the reason. */
     public void answerFailed(long now, long id, String reason) {
         questions.answered(now, id, Optional.empty(), Optional.of(reason));
+    }
+
+    /** Sends pending changes without the usual pause, because the links are about to close. */
+    public void flushNow(long now) {
+        nowNanos = now;
+        for (Neighbour neighbour : neighbours.values()) {
+            neighbour.nextNanos = Math.min(neighbour.nextNanos, now);
+        }
+        flush();
+    }
+
+    /** Visits the entries of the member table whose owners are members, in no order. Takes time in proportion to all entries. */
+    public void forEachMember(Consumer<Entry> visitor) {
+        for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
+            entries.forEach(bucket, entry -> {
+                if (entry.isOfMemberTable() && entry.value().isPresent() && isAlive(entry)) {
+                    visitor.accept(entry);
+                }
+            });
+        }
+    }
+
+    /** Whether the member table says that this incarnation has left or failed. False if it has no entry. */
+    public boolean hasDeparted(NodeId member) {
+        Entry entry = entries.get(member.name(), MEMBER_TABLE);
+        return entry != null
+                && entry.life() >= member.incarnation()
+                && (entry.value().isEmpty() || !isAlive(entry));
     }
 
     /** All entries of an owner. */
@@ -166,7 +205,7 @@ public final class StateCore {
             watch.end();
             return;
         }
-        watch.begin(members);
+        watch.begin(members, now);
         for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
             entries.forEach(bucket, this::lookAfter);
         }
@@ -177,7 +216,7 @@ public final class StateCore {
     /** At the root: members have joined. */
     public void joined(long now, List<NodeId> members) {
         nowNanos = now;
-        members.forEach(watch::came);
+        members.forEach(member -> watch.came(member, now));
         members.forEach(member -> welcome(member.name()));
         flush();
     }
@@ -204,7 +243,7 @@ public final class StateCore {
     public long nextWakeNanos() {
         long next = Math.min(presences.nextWakeNanos(), watch.nextWakeNanos());
         next = Math.min(next, removals.nextWakeNanos());
-        next = Math.min(next, refusals.nextWakeNanos(freeBytes()));
+        next = Math.min(next, Math.min(valueBudget.nextWakeNanos(), memberBudget.nextWakeNanos()));
         next = Math.min(next, questions.nextWakeNanos());
         for (Neighbour neighbour : neighbours.values()) {
             if (!neighbour.due.isEmpty() && neighbour.untaken < UNTAKEN_MAX) {
@@ -220,16 +259,14 @@ public final class StateCore {
         nowNanos = now;
         for (Presence over = presences.takeOver(now); over != null; over = presences.takeOver(now)) {
             toggle(over);
-            Presence ended = over.over();
-            presences.put(ended, now);
-            forgetVoid(ended);
+            forgetVoid(over);
         }
         for (Entry removed = removals.takeOver(now); removed != null; removed = removals.takeOver(now)) {
             if (entries.get(removed.owner(), removed.table()) == removed) {
                 entries.remove(removed);
             }
         }
-        if (refusals.takeRoomAgain(now, freeBytes())) {
+        if (valueBudget.takeRoomAgain(now) || memberBudget.takeRoomAgain(now)) {
             neighbours.values().forEach(this::compare);
         }
         watch.takeGone(now).forEach(this::missed);
@@ -265,17 +302,17 @@ public final class StateCore {
     /** @param from who has told it; null if it is said here */
     private void take(Presence presence, @Nullable Neighbour from) {
         Presence before = presences.get(presence.owner());
-        if (before != null && !presences.isForgotten(presence.owner())) {
+        if (before != null && !before.isForgotten()) {
             toggle(before);
         }
         presences.put(presence, nowNanos);
-        if (!presences.isForgotten(presence.owner())) {
+        if (!presence.isForgotten()) {
             toggle(presence);
         }
         announce(Key.presence(presence.owner()), from);
         forgetVoid(presence);
         List<Entry> left = entries.of(presence.owner());
-        left.forEach(entry -> actions.valueChanged(entry, isAlive(entry)));
+        left.forEach(entry -> changed(entry, isAlive(entry)));
         if (presence.owner().equals(self) && presence.isVoid() && presence.life() >= life) {
             life = presence.life() + 1;
             writeAnew();
@@ -297,9 +334,23 @@ public final class StateCore {
         }
         for (Entry entry : entries.of(presence.owner())) {
             if (presence.voids(entry)) {
-                entries.remove(entry);
-                actions.valueForgotten(entry);
+                forget(entry);
             }
+        }
+    }
+
+    private void changed(Entry entry, boolean alive) {
+        actions.valueChanged(entry, alive);
+        if (entry.isOfMemberTable()) {
+            memberTable.changed(entry, alive);
+        }
+    }
+
+    private void forget(Entry entry) {
+        entries.remove(entry);
+        actions.valueForgotten(entry);
+        if (entry.isOfMemberTable()) {
+            memberTable.forgotten(entry);
         }
     }
 
@@ -320,7 +371,7 @@ public final class StateCore {
         }
         announce(entry.key(), from);
         boolean alive = isAlive(entry);
-        actions.valueChanged(entry, alive);
+        changed(entry, alive);
         if (alive) {
             watch.look(entry.owner(), nowNanos);
         }
@@ -331,6 +382,9 @@ public final class StateCore {
         Entry own = entries.get(self, former.table());
         if (own != null && !former.isNewerThan(own)) {
             return;
+        }
+        if (former.isOfMemberTable()) {
+            memberTable.overwritten(former);
         }
         life = Math.max(life, former.life() + 1);
         number = Math.max(number, former.number());
@@ -384,6 +438,8 @@ public final class StateCore {
             neighbour.untaken++;
         } else {
             neighbour.nextNanos = nowNanos + NEWS_EVERY_NANOS;
+            // A hash table never shrinks, and this one may have held every key.
+            neighbour.due = new LinkedHashSet<>();
         }
         if (more || !toldPresences.isEmpty() || !toldEntries.isEmpty()) {
             actions.send(neighbour.link, new StateMessage.Changes(toldPresences, toldEntries, more));
@@ -424,12 +480,10 @@ public final class StateCore {
         entries.forEach(
                 bucket,
                 entry -> held.put(entry.key(), new StateMessage.Version(entry.key(), entry.life(), entry.number())));
-        for (Presence presence : presences.all()) {
-            if (Entries.bucketOf(presence.owner()) == bucket && !presences.isForgotten(presence.owner())) {
-                Key key = Key.presence(presence.owner());
-                held.put(key, new StateMessage.Version(key, presence.stamp(), presence.root()));
-            }
-        }
+        presences.forEachCompared(bucket, presence -> {
+            Key key = Key.presence(presence.owner());
+            held.put(key, new StateMessage.Version(key, presence.stamp(), presence.root()));
+        });
         return held;
     }
 
@@ -546,15 +600,14 @@ public final class StateCore {
                 if (known.isNewerThan(entry)) {
                     sender().due.add(known.key());
                 }
-            } else if (hasRoomFor(entry, known)) {
+            } else if (budgetOf(entry).hasRoomFor(entry, known)) {
                 take(entry, sender());
             } else {
                 if (known != null) {
                     // It is better to have no value than one that is not true any more.
-                    entries.remove(known);
-                    actions.valueForgotten(known);
+                    forget(known);
                 }
-                refusals.add(entry);
+                budgetOf(entry).refused(entry);
                 actions.valueRefused(entry);
             }
         }

@@ -39,7 +39,7 @@ class StateCoreTest {
 
         Member(String name, long incarnation) {
             id = id(name, incarnation);
-            core = new StateCore(id, settings, this);
+            core = new StateCore(id, settings, this, MemberTableListener.NONE);
         }
 
         void put(String value) {

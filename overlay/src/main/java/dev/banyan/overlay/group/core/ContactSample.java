@@ -1,0 +1,124 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects contacts from any number of members in constant memory: the oldest ones, on which all members agree, and others by a hash of both names.
+ * The result does not depend on the order of the offers, and a member that joins a group of N changes it with a probability of about 32 / N.
+ */
+final class ContactSample {
+    static final int OLDEST = 16;
+    /** Includes this node, unless it is among the oldest or not dialable. */
+    static final int OTHERS = 16;
+
+    /** The order of contacts: core nodes first, then by incarnation. */
+    static final Comparator<NodeId> BY_AGE = (a, b) -> {
+        int byRole = Boolean.compare(a.isEdge(), b.isEdge());
+        int byAge = byRole != 0 ? byRole : Long.compare(a.incarnation(), b.incarnation());
+        return byAge != 0 ? byAge : a.compareTo(b);
+    };
+
+    private final NodeId self;
+    private final TreeSet<NodeId> oldest = new TreeSet<>(BY_AGE);
+    /** Holds enough to leave {@link #OTHERS} even if all the oldest are in it. */
+    private final TreeSet<NodeId> byHash;
+    /** The union of both, by name. */
+    private final Map<String, NodeId> held = new LinkedHashMap<>();
+
+    ContactSample(NodeId self) {
+        this.self = self;
+        this.byHash = new TreeSet<>(byHash(self));
+    }
+
+    /** An order of members that looks random, differs from node to node, and is the same in every process. */
+    static Comparator<NodeId> byHash(NodeId self) {
+        long salt = (long) self.name().hashCode() << Integer.SIZE;
+        return (a, b) -> {
+            int byHash = Long.compare(
+                    mix(salt + a.name().hashCode()), mix(salt + b.name().hashCode()));
+            return byHash != 0 ? byHash : a.compareTo(b);
+        };
+    }
+
+    /** The finalizer of MurmurHash3. */
+    private static long mix(long value) {
+        long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
+        mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
+        return mixed ^ (mixed >>> 33);
+    }
+
+    /** Offers another member and returns whether the sample has changed. Of two incarnations, the later one is kept. */
+    boolean offer(NodeId member) {
+        NodeId before = held.get(member.name());
+        if (!member.isDialable()
+                || member.equals(self)
+                || (before != null && before.incarnation() >= member.incarnation())) {
+            return false;
+        }
+        if (before != null) {
+            remove(before);
+        }
+        boolean isOld = add(oldest, OLDEST, member);
+        boolean isSampled = add(byHash, OLDEST + OTHERS, member);
+        return isOld || isSampled || before != null;
+    }
+
+    private boolean add(TreeSet<NodeId> best, int limit, NodeId member) {
+        if (best.size() == limit) {
+            NodeId worst = best.last();
+            if (best.comparator().compare(member, worst) > 0) {
+                return false;
+            }
+            best.remove(worst);
+            if (!oldest.contains(worst) && !byHash.contains(worst)) {
+                held.remove(worst.name());
+            }
+        }
+        best.add(member);
+        held.put(member.name(), member);
+        return true;
+    }
+
+    /** Leaves a gap that members offered earlier do not fill. */
+    void remove(NodeId member) {
+        oldest.remove(member);
+        byHash.remove(member);
+        held.remove(member.name());
+    }
+
+    /** Returns null if no member of that name is held. */
+    @Nullable
+    NodeId get(String name) {
+        return held.get(name);
+    }
+
+    /** A few more members than {@link #contacts} lists; a view. */
+    Collection<NodeId> held() {
+        return held.values();
+    }
+
+    /** Returns the contacts in the order {@link #BY_AGE}, with this node if it is dialable. */
+    List<NodeId> contacts() {
+        TreeSet<NodeId> contacts = new TreeSet<>(oldest);
+        if (self.isDialable()) {
+            contacts.add(self);
+            if (contacts.size() > OLDEST && !contacts.last().equals(self)) {
+                contacts.pollLast();
+            }
+        }
+        for (NodeId member : byHash) {
+            if (contacts.size() < OLDEST + OTHERS) {
+                contacts.add(member);
+            }
+        }
+        return new ArrayList<>(contacts);
+    }
+}

@@ -1,0 +1,180 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives a node's contacts from the cluster's list, the seeds' introductions and the member table.
+ *
+ * <ul>
+ *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of protocol version 4 know no other order.
+ *   <li>From then on, they are a {@link ContactSample} of the table and the cluster's list.
+ *   <li>A node without a position in the tree adds the introduced members. It drops them when the table has arrived, since they may be dead.
+ *   <li>The root appends members outside its tree, and polls them to find other roots.
+ * </ul>
+ */
+final class Contacts {
+    /** Changes of the table within this time cause one update. */
+    static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The most introduced members that a root polls. */
+    static final int STRANGERS_MAX = 16;
+
+    private final NodeId self;
+    private final Attachment attachment;
+    private final MemberTable table;
+    private final Introductions introductions;
+
+    private @Nullable List<NodeId> cluster;
+    private boolean edgeKnown;
+    private boolean seedAnswered;
+    private boolean root;
+    private List<NodeId> members = List.of();
+    /** {@link #members}, followed by those that the root polls. */
+    private List<NodeId> published = List.of();
+
+    private long dueNanos = TreeProtocol.NEVER;
+
+    Contacts(NodeId self, Attachment attachment, MemberTable table) {
+        this.self = self;
+        this.attachment = attachment;
+        this.table = table;
+        this.introductions = new Introductions(self);
+        this.edgeKnown = self.isEdge();
+    }
+
+    void clusterChanged(List<NodeId> oldestFirst) {
+        cluster = List.copyOf(oldestFirst);
+    }
+
+    void introduced(List<NodeId> named, long nowNanos) {
+        seedAnswered = true;
+        edgeKnown |= named.stream().anyMatch(NodeId::isEdge);
+        introductions.add(named, nowNanos);
+    }
+
+    void entryChanged(Entry entry, boolean alive, long nowNanos) {
+        if (!entry.owner().equals(self.name())) {
+            tableChanged(table.changed(entry, alive, nowNanos), nowNanos);
+        }
+    }
+
+    void entryForgotten(Entry entry, long nowNanos) {
+        tableChanged(table.forgotten(entry), nowNanos);
+    }
+
+    private void tableChanged(boolean sampleChanged, long nowNanos) {
+        boolean firstEdge = !edgeKnown && table.hasSeenEdge();
+        edgeKnown |= firstEdge;
+        if (sampleChanged || firstEdge || root) {
+            updateSoon(nowNanos);
+        }
+    }
+
+    void rootChanged(boolean isRoot, long nowNanos) {
+        root = isRoot;
+        updateSoon(nowNanos);
+    }
+
+    void parentChanged(long nowNanos) {
+        if (!introductions.isEmpty()) {
+            updateSoon(nowNanos);
+        }
+    }
+
+    private void updateSoon(long nowNanos) {
+        if (edgeKnown) {
+            dueNanos = Math.min(dueNanos, nowNanos + DEBOUNCE_NANOS);
+        }
+    }
+
+    /** When {@link #update} is due. */
+    long nextWakeNanos() {
+        return root && edgeKnown
+                ? Math.min(
+                        dueNanos,
+                        Math.min(
+                                introductions.nextExpiryNanos(),
+                                table.vanished().nextExpiryNanos()))
+                : dueNanos;
+    }
+
+    /** Returns the new contacts if they have changed. They are never empty, because an empty list would make this node found a tree. */
+    Optional<List<NodeId>> update(long nowNanos) {
+        dueNanos = TreeProtocol.NEVER;
+        List<NodeId> derived = edgeKnown ? select() : clusterList();
+        Set<NodeId> all = new LinkedHashSet<>(derived);
+        if (root && edgeKnown) {
+            appendOutsiders(all, nowNanos);
+        }
+        List<NodeId> next = List.copyOf(all);
+        if (derived.isEmpty() || (cluster == null && !seedAnswered)) {
+            return Optional.empty();
+        }
+        members = List.copyOf(derived);
+        if (next.equals(published)) {
+            return Optional.empty();
+        }
+        published = next;
+        return Optional.of(next);
+    }
+
+    private List<NodeId> clusterList() {
+        return cluster == null ? List.of() : cluster;
+    }
+
+    private List<NodeId> select() {
+        ContactSample sample = new ContactSample(self);
+        table.candidates().forEach(sample::offer);
+        if (!root && attachment.isAttached() && !sample.held().isEmpty()) {
+            introductions.clear();
+        }
+        // The root notices a failure long before the cluster does, and edge nodes follow the root.
+        clusterList().stream().filter(member -> !table.hasDeparted(member)).forEach(sample::offer);
+        if (root || introductions.isEmpty()) {
+            return sample.contacts();
+        }
+        // A sample of their own, so that a table of dead members cannot displace them.
+        ContactSample introduced = new ContactSample(self);
+        introductions.latestFirst().forEach(introduced::offer);
+        TreeSet<NodeId> both = new TreeSet<>(ContactSample.BY_AGE);
+        both.addAll(sample.contacts());
+        both.addAll(introduced.contacts());
+        return List.copyOf(both);
+    }
+
+    private void appendOutsiders(Set<NodeId> contacts, long nowNanos) {
+        introductions.prune(nowNanos, attachment::hasInSubtree);
+        introductions.latestFirst().stream().limit(STRANGERS_MAX).forEach(contacts::add);
+        contacts.addAll(table.vanished().members(nowNanos));
+    }
+
+    /** The contacts without those that only the root polls. */
+    List<NodeId> members() {
+        return members;
+    }
+
+    /** The members that a root expects in its tree, including itself. On a root with edge nodes, this reads the whole table. */
+    List<NodeId> expected() {
+        if (!edgeKnown || !root) {
+            return clusterList();
+        }
+        Set<NodeId> expected = new LinkedHashSet<>(clusterList());
+        expected.add(self);
+        expected.addAll(table.others());
+        if (expected.size() == 1) {
+            // A root that has met nobody yet must not report a transfer as complete.
+            expected.addAll(introductions.latestFirst());
+        }
+        return List.copyOf(expected);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The members that seeds have named most recently. Answers are merged, because a seed that has just started knows less than the others. */
+final class Introductions {
+    static final int LIMIT = 64;
+
+    /** How long a root polls a member after a seed last named it. */
+    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final NodeId self;
+    /** When each was last named; earliest first. */
+    private final LinkedHashMap<NodeId, Long> named = new LinkedHashMap<>();
+
+    Introductions(NodeId self) {
+        this.self = self;
+    }
+
+    void add(List<NodeId> members, long nowNanos) {
+        // Backwards, so that the beginning of an answer is evicted last.
+        for (int i = members.size() - 1; i >= 0; i--) {
+            NodeId member = members.get(i);
+            // This node's own address can only reach this node, whichever incarnation the seed remembers.
+            if (member.isDialable() && !member.address().equals(self.address())) {
+                named.remove(member);
+                named.put(member, nowNanos);
+            }
+            if (named.size() > LIMIT) {
+                named.remove(named.keySet().iterator().next());
+            }
+        }
+    }
+
+    List<NodeId> latestFirst() {
+        List<NodeId> members = new ArrayList<>(named.keySet());
+        Collections.reverse(members);
+        return members;
+    }
+
+    boolean isEmpty() {
+        return named.isEmpty();
+    }
+
+    void clear() {
+        named.clear();
+    }
+
+    /** Removes the members that have expired or are {@code obsolete}. */
+    void prune(long nowNanos, Predicate<NodeId> obsolete) {
+        named.entrySet().removeIf(entry -> entry.getValue() + KEPT_NANOS <= nowNanos || obsolete.test(entry.getKey()));
+    }
+
+    long nextExpiryNanos() {
+        return named.isEmpty() ? TreeProtocol.NEVER : named.values().iterator().next() + KEPT_NANOS;
+    }
+}

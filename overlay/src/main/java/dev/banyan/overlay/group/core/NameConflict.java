@@ -1,0 +1,45 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects an older live member with this node's name, such as the original of a cloned machine. The two overwrite each other's entries in turn, which
+ * an incarnation that has ended cannot do. A conflict between two core nodes is left to the cluster, which may disagree about their ages.
+ */
+final class NameConflict {
+    /** Lets a node that is being replaced finish leaving. */
+    private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** After so long without an overwrite, a conflict has ended. Shorter than the tolerance, so that two late entries prove nothing. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    private final NodeId self;
+    private long lastNanos;
+    private long sinceNanos;
+    private boolean overwritten;
+    private boolean reported;
+
+    NameConflict(NodeId self) {
+        this.self = self;
+    }
+
+    /** Records that {@code other} has overwritten this node's entry. Returns, once, why this node must stop. */
+    Optional<String> overwrittenBy(NodeId other, long nowNanos) {
+        if (reported || other.compareTo(self) >= 0 || !(self.isEdge() || other.isEdge())) {
+            return Optional.empty();
+        }
+        if (!overwritten || nowNanos - lastNanos > PAUSE_NANOS) {
+            sinceNanos = nowNanos;
+        }
+        lastNanos = nowNanos;
+        overwritten = true;
+        reported = nowNanos - sinceNanos >= TOLERATED_NANOS;
+        if (!reported) {
+            return Optional.empty();
+        }
+        String where = other.isDialable() ? "at " + other.displayAddress() : "without a link port";
+        return Optional.of("another node named " + self.name() + " is running " + where
+                + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other one");
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A bounded sample of the members that vanished without leaving. They may be on the other side of a partition, so the root polls them.
+ *
+ * <p>Members that vanish at about the same time form a wave, and the largest wave gives up a member when the sample is full. Thus neither earlier nor
+ * later failures displace all members of a partition, unless there are {@link #LIMIT} later waves.
+ */
+final class VanishedMembers {
+    static final int LIMIT = 16;
+
+    private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** After a longer partition, only a seed can reunite the group. */
+    private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(24);
+
+    private record Wave(long beganNanos, TreeSet<NodeId> members) {}
+
+    private final Comparator<NodeId> order;
+    /** Oldest first; none is empty. */
+    private final List<Wave> waves = new ArrayList<>();
+
+    private final Map<String, NodeId> byName = new LinkedHashMap<>();
+
+    VanishedMembers(NodeId self) {
+        this.order = ContactSample.byHash(self);
+    }
+
+    void add(NodeId member, long nowNanos) {
+        if (!member.isDialable() || member.equals(byName.get(member.name()))) {
+            return;
+        }
+        remove(member.name());
+        if (waves.isEmpty() || nowNanos - waves.get(waves.size() - 1).beganNanos() > WAVE_NANOS) {
+            waves.add(new Wave(nowNanos, new TreeSet<>(order)));
+        }
+        Wave latest = waves.get(waves.size() - 1);
+        latest.members().add(member);
+        byName.put(member.name(), member);
+        if (byName.size() <= LIMIT) {
+            return;
+        }
+        Wave largest = waves.get(0);
+        for (Wave wave : waves) {
+            largest = wave.members().size() > largest.members().size() ? wave : largest;
+        }
+        remove(largest.members().last().name());
+    }
+
+    void remove(String name) {
+        NodeId member = byName.remove(name);
+        if (member != null) {
+            waves.removeIf(
+                    wave -> wave.members().remove(member) && wave.members().isEmpty());
+        }
+    }
+
+    /** Returns the members that have not expired. */
+    List<NodeId> members(long nowNanos) {
+        while (nextExpiryNanos() <= nowNanos) {
+            waves.remove(0).members().forEach(member -> byName.remove(member.name()));
+        }
+        return List.copyOf(byName.values());
+    }
+
+    long nextExpiryNanos() {
+        return waves.isEmpty() ? TreeProtocol.NEVER : waves.get(0).beganNanos() + KEPT_NANOS;
+    }
+}
