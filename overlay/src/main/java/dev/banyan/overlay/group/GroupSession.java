@@ -12,6 +12,7 @@ import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.ReplaceableActorRef;
@@ -19,6 +20,7 @@ import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.TreeView;
+import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Input;
@@ -109,6 +111,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Starts looking for a position in the tree. */
     void start(ControlSystem in) {
+        control.edges().open(host.self(), new FromEdges());
         run(in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
     }
 
@@ -127,6 +130,9 @@ public final class GroupSession<F extends GroupFeatures> {
                 "streaming." + name,
                 LoopDispatcher.of(in.system(), loop.loop())));
         tree.deliverTo(treeActor);
+        if (host.self().isEdge()) {
+            return;
+        }
         in.spawn(
                 GroupContacts.create(
                         new GroupContacts.Wiring(name, host.self(), treeActor, settle, this::contactsChanged)),
@@ -180,6 +186,9 @@ public final class GroupSession<F extends GroupFeatures> {
 
         @Override
         public void tellBuilder(Input input) {
+            if (input instanceof Input.ContactsChanged contacts) {
+                control.edges().contactsChanged(contacts.oldestFirst());
+            }
             tree.tell(new TreeBuilder.FromHost(input));
         }
 
@@ -189,6 +198,7 @@ public final class GroupSession<F extends GroupFeatures> {
                 return;
             }
             host.treeListener().accept(name, event);
+            control.edges().treeChanged(event);
             Events.of(event, Instant.now()).ifPresent(published -> {
                 lastPlacement.happened(published);
                 events.publish(published);
@@ -225,6 +235,28 @@ public final class GroupSession<F extends GroupFeatures> {
         private void stopActors() {
             streaming.tell(new GroupCommand.Stop());
             tree.tell(new TreeBuilder.Stop());
+        }
+    }
+
+    /** Called on the event loop of the mail links. */
+    private final class FromEdges implements EdgeChannel.Inbox {
+        @Override
+        public void mail(TreeMail mail) {
+            if (mail.message() instanceof AttachMessage) {
+                streaming.tell(new GroupCommand.MailReceived(mail.from(), mail.message()));
+            } else {
+                tree.tell(mail);
+            }
+        }
+
+        @Override
+        public void introduced(List<NodeId> members) {
+            loop.enqueue(() -> loop.tell((core, now) -> core.introduced(now, members)));
+        }
+
+        @Override
+        public void connected(NodeId peer) {
+            loop.enqueue(() -> loop.tell((core, now) -> core.attachment().mailSent(now, peer)));
         }
     }
 

@@ -18,6 +18,26 @@ final class TreeFrames {
     @SuppressWarnings("ArrayRecordComponent") // Never compared; a wrapper would only add an allocation.
     record Encoded(int type, byte[] payload) {}
 
+    /** Codecs are slow to build and thread-safe, so all groups of a JVM share the set that was built last. */
+    private record Codecs(
+            int bytesMax,
+            CborCodec<TreeMessage> tree,
+            CborCodec<TransferMessage> transfers,
+            CborCodec<StateMessage> state) {
+        private static @Nullable Codecs last;
+
+        static synchronized Codecs of(int bytesMax) {
+            if (last == null || last.bytesMax != bytesMax) {
+                last = new Codecs(
+                        bytesMax,
+                        CborCodec.ofTreeMessages(bytesMax),
+                        TransferJacksonModule.codec(bytesMax),
+                        StateJacksonModule.codec(bytesMax));
+            }
+            return last;
+        }
+    }
+
     /** Frame type of a tree message. */
     static final int TREE_MESSAGE = 16;
     /** Frame type of a transfer message. */
@@ -29,9 +49,7 @@ final class TreeFrames {
 
     private final String group;
     private final int bytesMax;
-    private final CborCodec<TreeMessage> tree;
-    private final CborCodec<TransferMessage> transfers;
-    private final CborCodec<StateMessage> state;
+    private final Codecs codecs;
 
     private @Nullable TransferMessage latest;
     private int latestVersion;
@@ -41,9 +59,7 @@ final class TreeFrames {
     TreeFrames(String group, int bytesMax) {
         this.group = group;
         this.bytesMax = bytesMax;
-        this.tree = CborCodec.ofTreeMessages(bytesMax);
-        this.transfers = TransferJacksonModule.codec(bytesMax);
-        this.state = StateJacksonModule.codec(bytesMax);
+        this.codecs = Codecs.of(bytesMax);
     }
 
     /**
@@ -52,13 +68,14 @@ final class TreeFrames {
      * @param version what both ends of the link speak
      */
     Optional<Encoded> encode(TreeMessage message, int version) {
-        return checked(message, new Encoded(TREE_MESSAGE, tree.encode(message)));
+        return checked(message, new Encoded(TREE_MESSAGE, codecs.tree().encode(message)));
     }
 
     /** As {@link #encode(TreeMessage, int)}. A message for several neighbours is encoded once, if nothing else comes between. */
     Optional<Encoded> encode(TransferMessage message, int version) {
         if (message != latest || version != latestVersion) {
-            latestFrame = checked(message, new Encoded(TRANSFER_MESSAGE, transfers.encode(message)));
+            latestFrame = checked(
+                    message, new Encoded(TRANSFER_MESSAGE, codecs.transfers().encode(message)));
             latest = message;
             latestVersion = version;
         }
@@ -67,7 +84,7 @@ final class TreeFrames {
 
     /** As {@link #encode(TreeMessage, int)}. */
     Optional<Encoded> encode(StateMessage message, int version) {
-        return checked(message, new Encoded(STATE_MESSAGE, state.encode(message)));
+        return checked(message, new Encoded(STATE_MESSAGE, codecs.state().encode(message)));
     }
 
     private Optional<Encoded> checked(Object message, Encoded encoded) {
@@ -86,16 +103,16 @@ final class TreeFrames {
 
     /** @throws IOException if the bytes are no tree message; the text says why */
     TreeMessage treeMessage(byte[] bytes) throws IOException {
-        return tree.decode(bytes);
+        return codecs.tree().decode(bytes);
     }
 
     /** @throws IOException if the bytes are no message about shared values; the text says why */
     StateMessage stateMessage(byte[] bytes) throws IOException {
-        return state.decode(bytes);
+        return codecs.state().decode(bytes);
     }
 
     /** @throws IOException if the bytes are no transfer message; the text says why */
     TransferMessage transferMessage(byte[] bytes) throws IOException {
-        return transfers.decode(bytes);
+        return codecs.transfers().decode(bytes);
     }
 }

@@ -52,6 +52,7 @@ public record LinkSettings(
         LivenessSettings liveness) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
+    private static final int EDGE_HANDSHAKES = 40;
 
     /** Kind of sockets. */
     public enum Transport {
@@ -65,6 +66,11 @@ public record LinkSettings(
 
     /** Reads and checks the section {@code banyan.link}. */
     public static LinkSettings from(Section section) {
+        return from(section, false);
+    }
+
+    /** The same for a node of either role. An edge node is no seed, so it needs fewer pending handshakes by default. */
+    public static LinkSettings from(Section section, boolean edge) {
         LinkSettings settings = new LinkSettings(
                 ListenSettings.from(section),
                 section.intBetween(1, 256, "threads"),
@@ -73,7 +79,8 @@ public record LinkSettings(
                 section.positiveDuration("handshake-timeout", Duration.ofSeconds(5)),
                 section.positiveDuration("close-timeout", Duration.ofSeconds(2)),
                 section.intBetween(1, 1_000_000, "max-connections"),
-                section.intBetween(1, 1_000_000, "max-pending-handshakes", PendingConnections.LIMIT),
+                section.intBetween(
+                        1, 1_000_000, "max-pending-handshakes", edge ? EDGE_HANDSHAKES : PendingConnections.LIMIT),
                 // Some 200 bytes each.
                 section.intBetween(1, 1_000_000, "counted-peers", 4096),
                 (int) section.bytesBetween(4096, 4 * MIB, "control-frame-limit", 64 * KIB),

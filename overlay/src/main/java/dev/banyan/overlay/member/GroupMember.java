@@ -30,6 +30,7 @@ import dev.banyan.overlay.group.GroupLifecycle;
 import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.SessionSource;
+import dev.banyan.overlay.group.core.MemberEntry;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.overlay.membership.ControlChannel;
@@ -37,6 +38,7 @@ import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.ReceiveStorage;
 import dev.banyan.overlay.release.Releases;
+import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
@@ -260,6 +262,16 @@ public final class GroupMember implements Group {
     /** The live members whose labels this node has received. */
     public Set<String> membersWithKnownLabels() {
         return labels.known().keySet();
+    }
+
+    /** The link address of that incarnation of a member, according to the member table. */
+    public Optional<String> linkAddressOf(NodeId member) {
+        return state.tables()
+                .reserved(MemberEntry.TABLE, TopicCodec.bytes())
+                .get(member.name())
+                .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
+                .filter(entry -> entry.id().equals(member))
+                .map(MemberEntry::linkAddress);
     }
 
     /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Sends tree mail of one group over Artery, after the emulated delay where one is set. */
+/** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
 public final class ControlChannel implements TreePost {
     /** Time that mail takes from this node to another, in nanoseconds; for tests. */
     @FunctionalInterface
@@ -28,6 +28,7 @@ public final class ControlChannel implements TreePost {
     private final Delay delay;
     private final ScheduledExecutorService delayed;
     private final int knownMax;
+    private final EdgeChannel edges;
     private volatile @Nullable Carrier carrier;
     private volatile boolean cut;
 
@@ -35,11 +36,18 @@ public final class ControlChannel implements TreePost {
      * @param delayed one thread, so that equal delays keep the order
      * @param knownMax most resolved references that are remembered
      */
-    public ControlChannel(String group, Delay delay, ScheduledExecutorService delayed, int knownMax) {
+    public ControlChannel(
+            String group, Delay delay, ScheduledExecutorService delayed, int knownMax, EdgeChannel edges) {
         this.group = group;
         this.delay = delay;
         this.delayed = delayed;
         this.knownMax = knownMax;
+        this.edges = edges;
+    }
+
+    /** The group's access to mail links and seeds. */
+    public EdgeChannel edges() {
+        return edges;
     }
 
     /** Sends by this ActorSystem from now on. */
@@ -51,6 +59,12 @@ public final class ControlChannel implements TreePost {
     // Control mail is delivered at most once, so a failure needs no handling.
     @SuppressWarnings("FutureReturnValueIgnored")
     public void send(TreeMail mail) {
+        if (mail.from().isEdge() || mail.to().isEdge()) {
+            if (!cut) {
+                edges.send(mail);
+            }
+            return;
+        }
         long nanos = delay.oneWayNanos(mail.to());
         if (nanos == 0) {
             deliver(mail);

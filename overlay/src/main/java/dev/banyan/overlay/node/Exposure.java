@@ -1,10 +1,12 @@
 package dev.banyan.overlay.node;
 
+import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.tree.config.Section;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
@@ -45,8 +47,14 @@ public final class Exposure {
     static void check(Section banyan, NodeSettings settings) {
         boolean insecure = settings.security().insecure();
         boolean encrypted = settings.security().credentials().isPresent();
-        check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL);
-        check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
+        if (!settings.edge().isEdge()) {
+            check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL);
+        }
+        if (settings.edge().inbound()) {
+            check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
+        } else if (!insecure && !encrypted) {
+            requireLocalSeeds(banyan, settings.edge().seeds());
+        }
         check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
             throw banyan.section("receive")
@@ -56,6 +64,39 @@ public final class Exposure {
         refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
         if (encrypted) {
             refuse(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
+        }
+    }
+
+    /** A node that listens on no port would otherwise send unencrypted traffic over a network without its operator's consent. */
+    private static void requireLocalSeeds(Section banyan, List<String> seeds) {
+        for (String seed : seeds) {
+            if (!isLocal(seed)) {
+                throw banyan.bad(
+                        "edge-seeds",
+                        "must be loopback addresses unless banyan.security allows others, was '" + seed
+                                + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
+                                + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
+            }
+        }
+    }
+
+    /** Whether {@code host:port} is evidently on this machine. Resolves no name. */
+    private static boolean isLocal(String address) {
+        InetSocketAddress parsed = DataAddress.parse(address);
+        return parsed.isUnresolved()
+                ? LOOPBACK_NAMES.contains(parsed.getHostString().toLowerCase(Locale.ROOT))
+                : parsed.getAddress().isLoopbackAddress();
+    }
+
+    /** The default link address makes an edge node unreachable for all other machines, although its own dials succeed. */
+    private static void warnOfUnreachableEdge(NodeSettings settings) {
+        String advertised = settings.link().listen().advertised(1);
+        if (isLocal(advertised) && !settings.edge().seeds().stream().allMatch(Exposure::isLocal)) {
+            LOG.warn(
+                    "node {} advertises {}, which other machines cannot reach; set banyan.link.host to this machine's"
+                            + " network address, or set banyan.link.inbound = off",
+                    settings.name(),
+                    settings.link().listen().advertisedHost());
         }
     }
 
@@ -88,8 +129,21 @@ public final class Exposure {
 
     /** Says once per start what the operator may not expect: a name that only this machine reaches, and a node without encryption. */
     static void warn(NodeSettings settings) {
-        warnOfLoopback(settings, "banyan.control.host", settings.control());
-        warnOfLoopback(settings, "banyan.link.host", settings.link().listen());
+        if (!settings.edge().isEdge()) {
+            warnOfLoopback(settings, "banyan.control.host", settings.control());
+        } else if (settings.edge().inbound()) {
+            warnOfUnreachableEdge(settings);
+        }
+        if (settings.edge().inbound()) {
+            warnOfLoopback(settings, "banyan.link.host", settings.link().listen());
+        }
+        if (!settings.edge().isEdge()
+                && !settings.edge().seeds().isEmpty()
+                && settings.seeds().isEmpty()) {
+            LOG.warn(
+                    "node {} is a core node and ignores banyan.edge-seeds; set banyan.role = edge to join through them",
+                    settings.name());
+        }
         if (!settings.hook().command().isEmpty() && !settings.hook().isUsed()) {
             LOG.warn(
                     "node {}: banyan.receive.hook never runs, because banyan.receive.hook-from is empty",
@@ -100,6 +154,11 @@ public final class Exposure {
             LOG.warn(
                     "node {}: banyan.security.insecure is on, which allows the unencrypted admin API to listen"
                             + " on a network address",
+                    settings.name());
+        } else if (security.insecure() && settings.edge().isEdge()) {
+            LOG.warn(
+                    "node {}: banyan.security.insecure is on and traffic is not encrypted: anyone who can reach the"
+                            + " link ports can read it and join; restrict these ports to trusted hosts",
                     settings.name());
         } else if (security.insecure()) {
             LOG.warn(

@@ -81,6 +81,7 @@ public record NodeSettings(
         // First, so that an unedited template is rejected for its name.
         String name = nodeName(banyan);
         GroupSettings group = GroupSettings.from(banyan);
+        EdgeSettings edge = EdgeSettings.from(banyan);
         NodeSettings settings = new NodeSettings(
                 name,
                 name(banyan, "cluster"),
@@ -89,7 +90,7 @@ public record NodeSettings(
                 ListenSettings.from(banyan.section("control")),
                 SecuritySettings.from(banyan.section("security")),
                 addresses(banyan, "seed-nodes", 7350),
-                EdgeSettings.from(banyan),
+                edge,
                 banyan.flag("light"),
                 logLevel(banyan),
                 HookSettings.from(banyan.section("receive")),
@@ -97,7 +98,7 @@ public record NodeSettings(
                 // Shorter: more is forgiven on a busy machine, and a neighbour that is really lost is given up
                 // later there. Longer: the node's own pauses are taken for failures of its neighbours.
                 banyan.durationBetween(LOCAL_PAUSE_MIN, LOCAL_PAUSE_MAX, "local-pause", Duration.ofMillis(250)),
-                LinkSettings.from(banyan.section("link")),
+                LinkSettings.from(banyan.section("link"), edge.isEdge()),
                 MembershipSettings.from(banyan.section("membership")),
                 group,
                 SendSettings.from(bulk, group.fanOut()),

@@ -18,20 +18,24 @@ import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.Identity;
 import dev.banyan.overlay.link.LinkCounters;
+import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.link.Pacer;
+import dev.banyan.overlay.mail.MailService;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.member.NodeServices;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.release.ReceivedDirectories;
 import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.config.Durations;
@@ -77,9 +81,16 @@ public final class OverlayNode implements Overlay {
     private final Optional<CertificateWatch> certificates;
     private long lastIncarnation;
     private volatile boolean hasLeftGroups;
+    /** The link port is open before the node is complete. */
+    private volatile boolean started;
+
     private final RunningClock clock;
     private final ControlPlane control;
     private final LinkService links;
+    /** Empty on an edge node. */
+    private final Optional<CoreCluster> cluster;
+
+    private final MailService mail;
     private final Optional<NodeTls> tls;
     private final long startedNanos = System.nanoTime();
     private final DiskPool disk;
@@ -113,19 +124,17 @@ public final class OverlayNode implements Overlay {
         this.state = state;
         this.control = control;
         this.tls = tls;
-        this.self = newIncarnation();
-        this.links = LinkService.start(new LinkService.Wiring(
-                settings.link(),
-                new Identity(settings.cluster(), self),
-                tls,
-                this::offered,
-                settings.emulation(),
-                clock));
+        nextIncarnation();
+        this.links = startLinks();
+        this.self = control.identity(lastIncarnation, dataAddress());
+        links.identify(self);
         this.disk = new DiskPool(settings.disk(), settings.name());
         this.timer = NodeTimer.of(settings.name(), settings.light());
         clock.tickOn(timer);
         certificates.ifPresent(watch -> this.timer.scheduleWithFixedDelay(
                 () -> disk.offer(watch::look), 0, CertificateWatch.LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
+        this.cluster = control.cluster(state, dataAddress());
+        this.mail = startMail();
         this.limits = new NodeLimits(
                 settings.link().upLimitBitsPerSecond(),
                 settings.link().downLimitBitsPerSecond(),
@@ -156,14 +165,44 @@ public final class OverlayNode implements Overlay {
                 origins);
     }
 
+    private LinkService startLinks() {
+        NodeId provisional = control.identity(
+                lastIncarnation,
+                settings.link().listen().advertised(settings.link().listen().port()));
+        LinkService.Wiring wiring = new LinkService.Wiring(
+                settings.link(),
+                new Identity(settings.cluster(), provisional),
+                tls,
+                this::offered,
+                settings.emulation(),
+                clock);
+        return settings.edge().inbound() ? LinkService.start(wiring) : LinkService.startOutbound(wiring);
+    }
+
+    private MailService startMail() {
+        EdgeSettings edge = settings.edge();
+        SeedCore.Start start = new SeedCore.Start(
+                dataAddress(),
+                edge.isEdge() ? edge.seeds() : List.of(),
+                state.map(StateDirectory::contacts).orElse(List.of()),
+                cluster);
+        return new MailService(new MailService.Wiring(
+                settings.name(),
+                links,
+                edge.mailLinksMax(settings.link().maxConnections()),
+                start,
+                addresses -> state.ifPresent(directory -> disk.offer(() -> directory.rememberContacts(addresses))),
+                clock));
+    }
+
     /**
-     * Returns an identity with a higher incarnation than any before. Without a state directory this relies on the clock
+     * Returns a higher incarnation than any before. Without a state directory this relies on the clock
      * not being set back by more than the downtime. Calls must not overlap.
      */
-    private NodeId newIncarnation() {
+    private long nextIncarnation() {
         long next = Math.max(System.currentTimeMillis(), lastIncarnation + 1);
         lastIncarnation = state.map(s -> s.nextIncarnation(next)).orElse(next);
-        return new NodeId(settings.name(), lastIncarnation, control.address());
+        return lastIncarnation;
     }
 
     private void paused(Duration pause) {
@@ -228,7 +267,9 @@ public final class OverlayNode implements Overlay {
             throw e;
         }
         try {
-            control.join(node.self, state, node.clock, node.groups.values(), node::giveUp);
+            control.join(
+                    new ControlPlane.Node(node.self, state, node.clock, node.groups.values(), node.mail, node::giveUp));
+            node.started = true;
             state.ifPresent(directory -> node.hooks.resume());
             return node;
         } catch (RuntimeException e) {
@@ -247,7 +288,11 @@ public final class OverlayNode implements Overlay {
 
     private void offered(OfferedLink offered) {
         GroupMember group = groups.get(offered.hello().group());
-        if (group == null) {
+        if (!started) {
+            offered.refuse(LinkReason.BUSY, settings.name() + " is starting; retry later", List.of());
+        } else if (offered.hello().kind() instanceof LinkKind.Mail) {
+            mail.offered(offered);
+        } else if (group == null) {
             offered.refuse(
                     LinkReason.OTHER_GROUP,
                     self + " is not in group '" + offered.hello().group() + "'; join it there first",
@@ -264,12 +309,14 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public String controlAddress() {
-        return self.address();
+        return self.displayAddress();
     }
 
     @Override
     public String dataAddress() {
-        return settings.link().listen().advertised(links.boundAddress().getPort());
+        return settings.edge().inbound()
+                ? settings.link().listen().advertised(links.boundAddress().getPort())
+                : NodeId.outbound(settings.name(), 0).displayAddress();
     }
 
     /** Returns the settings that the node was started with. */
@@ -437,7 +484,13 @@ public final class OverlayNode implements Overlay {
      */
     private GroupMember newMember(String group, boolean again, ControlSystem system) {
         ControlChannel channel = new ControlChannel(
-                group, to -> settings.emulation().oneWayNanos(self.name(), to.name()), timer, KNOWN_PEERS_MAX);
+                group,
+                to -> settings.emulation().oneWayNanos(self.name(), to.name()),
+                timer,
+                KNOWN_PEERS_MAX,
+                mail.channel(
+                        group,
+                        core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))));
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
                 GroupMember.join(group, incarnations.begin(again), services, incarnations, channel, system);
@@ -460,7 +513,7 @@ public final class OverlayNode implements Overlay {
 
         GroupHost begin(boolean again) {
             if (again) {
-                present = newIncarnation();
+                present = control.identity(nextIncarnation(), dataAddress());
                 links.joinedAs(present, group);
             }
             return new GroupHost(
@@ -473,6 +526,7 @@ public final class OverlayNode implements Overlay {
                     control::treeChanged,
                     OverlayNode.this::giveUp,
                     !again
+                            && cluster.filter(own -> !own.hasEdges()).isPresent()
                             && settings.seeds().isEmpty()
                             && state.map(StateDirectory::members)
                                     .orElse(List.of())
@@ -517,6 +571,7 @@ public final class OverlayNode implements Overlay {
         // What has not ended by itself: files are kept for the next life.
         await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
         groups.values().forEach(group -> group.lifecycle().abandon());
+        mail.stop();
         links.close();
         await("leave the cluster", control.leave(), settings.closeTimeout());
         stopThreads();
@@ -535,6 +590,7 @@ public final class OverlayNode implements Overlay {
         groups.values().forEach(GroupMember::cut);
         control.beginStop();
         hooks.abandon();
+        mail.stop();
         links.reset();
         await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
         groups.values().forEach(group -> group.lifecycle().abandon());

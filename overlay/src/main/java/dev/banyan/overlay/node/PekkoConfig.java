@@ -3,6 +3,7 @@ package dev.banyan.overlay.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
@@ -27,6 +28,12 @@ final class PekkoConfig {
               cluster.min-nr-of-members = 1
             }
             """);
+
+    private static final String EXTENSIONS = "pekko.library-extensions";
+
+    /** An edge node serializes nothing with Pekko, and that extension would load the serializers of remoting and the cluster. */
+    private static final List<String> LOADED_ON_DEMAND = List.of(
+            "org.apache.pekko.serialization.SerializationExtension$", "org.apache.pekko.stream.SystemMaterializer$");
 
     private PekkoConfig() {}
 
@@ -60,6 +67,19 @@ final class PekkoConfig {
                 BuildVersion.get(),
                 VersionCheck.KEY,
                 WireVersions.OWN.toString()));
+        return over(needed, settings, config);
+    }
+
+    /** The configuration of an edge node's local ActorSystem. */
+    static Config ofEdge(NodeSettings settings, Config config) {
+        Config local = over(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
+        List<String> extensions = local.getStringList(EXTENSIONS).stream()
+                .filter(extension -> !LOADED_ON_DEMAND.contains(extension))
+                .toList();
+        return local.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(extensions));
+    }
+
+    private static Config over(Config needed, NodeSettings settings, Config config) {
         Config light = settings.light()
                 ? ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-light.conf")
                 : ConfigFactory.empty();

@@ -28,7 +28,7 @@ public final class SeedProbe {
         NodeSettings settings = NodeSettings.from(banyan);
         Optional<NodeTls> tls = NodeTls.of(banyan.section("security"), settings.name());
         try {
-            ControlPlane control = ControlPlane.start(settings, tls, PekkoConfig.light(config));
+            ClusterControlPlane control = ClusterControlPlane.start(settings, tls, PekkoConfig.light(config));
             try {
                 return SeedCheck.look(
                         control.current(), control.address(), seeds, tls.map(own -> own::distrust), clock);

@@ -25,6 +25,9 @@ final class StateDirectory implements AutoCloseable {
     private static final int TEXT_MAX = 64;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
+    private static final String CONTACTS_FORMAT = "banyan-contacts 1";
+    private static final long CONTACTS_BYTES_MAX = 64 << 10;
+
     private final Path directory;
     private final FileChannel guard;
     private final FileChannel lockFile;
@@ -175,6 +178,36 @@ final class StateDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns the link addresses that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
+    List<String> contacts() {
+        Path file = directory.resolve("contacts");
+        try {
+            List<String> lines =
+                    Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX ? Files.readAllLines(file) : List.of();
+            if (!lines.isEmpty() && !lines.get(0).equals(CONTACTS_FORMAT)) {
+                LOG.warn("{} does not start with '{}'; contacting only the seeds", file, CONTACTS_FORMAT);
+                return List.of();
+            }
+            return lines.stream().skip(1).filter(StateDirectory::isAddress).toList();
+        } catch (IOException e) {
+            LOG.warn("cannot read the saved contacts {}: {}; contacting only the seeds", file, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
+    synchronized void rememberContacts(List<String> addresses) {
+        Path file = directory.resolve("contacts");
+        try {
+            // After close, the directory may belong to another node.
+            if (lockFile.isOpen()) {
+                replace(file, CONTACTS_FORMAT + "\n" + String.join("\n", addresses) + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot save the contacts {}: {}", file, e.toString());
+        }
+    }
+
     private void replace(Path file, String text) throws IOException {
         Path fresh = directory.resolve(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
@@ -210,7 +243,7 @@ final class StateDirectory implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         try {
             release(lockFile, directory);
         } finally {

@@ -109,6 +109,14 @@ public final class Attachment implements TreeProtocol {
         return placeTurns;
     }
 
+    /**
+     * The messages to a peer have left this node only now, because a connection had to be opened first. Round trips are timed from here, so that
+     * they do not include the handshakes.
+     */
+    public void mailSent(long nowNanos, NodeId peer) {
+        parts.probes.sent(nowNanos, peer);
+    }
+
     /** The parent; empty at the root and while searching. */
     public Optional<NodeId> parent() {
         return Optional.ofNullable(parts.place.parent());

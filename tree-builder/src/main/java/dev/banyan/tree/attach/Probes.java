@@ -46,6 +46,12 @@ final class Probes {
         context.send(node, new AttachMessage.ProbeRequest(sequence));
     }
 
+    /** Restarts the timing of the unanswered probes to a peer, in any of its incarnations. */
+    void sent(long nowNanos, NodeId peer) {
+        unanswered.replaceAll(
+                (number, probe) -> probe.node().name().equals(peer.name()) ? new Probe(probe.node(), nowNanos) : probe);
+    }
+
     /** Probes whose answers are still waited for. */
     int awaited() {
         endWait();
