@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class ContactSample {
         return isOld || isSampled || before != null;
     }
 
-    private boolean add(TreeSet<NodeId> best, int limit, NodeId member) {
+    private boolean add(NavigableSet<NodeId> best, int limit, NodeId member) {
         if (best.size() == limit) {
             NodeId worst = best.last();
             if (best.comparator().compare(member, worst) > 0) {
