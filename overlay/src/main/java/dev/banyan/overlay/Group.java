@@ -37,6 +37,11 @@ public interface Group {
         throw new UnsupportedOperationException("Group.members is not implemented");
     }
 
+    /** Returns the roles of the members that this node currently knows, by member name. */
+    default SortedMap<String, NodeRole> roles() {
+        throw new UnsupportedOperationException("Group.roles is not implemented");
+    }
+
     /**
      * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
      * are omitted. This queries all members for their network coordinates.

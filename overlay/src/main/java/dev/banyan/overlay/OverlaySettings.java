@@ -46,6 +46,15 @@ public record OverlaySettings(Config config) {
     }
 
     /**
+     * Returns a copy for an edge node with these seeds ({@code banyan.role} and {@code banyan.edge-seeds}).
+     *
+     * @param seeds link addresses of core nodes, each as {@code host:port}; see {@link Overlay#dataAddress}
+     */
+    public OverlaySettings withEdgeSeeds(List<String> seeds) {
+        return with("banyan.role", NodeRole.EDGE.text()).with("banyan.edge-seeds", seeds);
+    }
+
+    /**
      * Returns a copy that listens on this address for both the control channel and links ({@code banyan.control.host}
      * and {@code banyan.link.host}). Other nodes must be able to reach it. The default is the loopback address.
      */

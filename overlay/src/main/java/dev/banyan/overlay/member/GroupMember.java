@@ -5,6 +5,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.ReceivedFile;
@@ -52,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -409,6 +411,16 @@ public final class GroupMember implements Group {
                         Instant.ofEpochMilli(member.incarnation()),
                         labels.of(member.name())))
                 .toList();
+    }
+
+    @Override
+    public SortedMap<String, NodeRole> roles() {
+        SortedMap<String, NodeRole> roles = new TreeMap<>();
+        // Sorted, so that the newest incarnation wins while a node changes its role.
+        session().known().stream()
+                .sorted()
+                .forEach(member -> roles.put(member.name(), member.isEdge() ? NodeRole.EDGE : NodeRole.CORE));
+        return roles;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.banyan.overlay.node;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSnapshot;
@@ -116,7 +117,17 @@ final class StatusReporter {
                 fetched(node.origins().given()),
                 progress(transfers, group.history().activity()),
                 resources(space),
-                node.certificates().map(StatusReporter::certificate).orElse(null));
+                node.certificates().map(StatusReporter::certificate).orElse(null),
+                (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
+                countByRole(group.roles().values()));
+    }
+
+    private static SortedMap<String, Integer> countByRole(Collection<NodeRole> members) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        for (NodeRole role : NodeRole.values()) {
+            counts.put(role.text(), Collections.frequency(members, role));
+        }
+        return counts;
     }
 
     static NodeStatus.Certificate certificate(CertificateWatch watch) {

@@ -21,6 +21,13 @@ final class GroupMetrics {
                 "banyan_node",
                 "Names of the node, its cluster and its group.",
                 Map.of("name", status.name(), "cluster", status.cluster(), "group", status.group()));
+        if (status.groupMembers() != null) {
+            all.gauges(
+                    "banyan_group_members",
+                    "Members of the group known to the node, including itself, by role (core, edge).",
+                    "role",
+                    status.groupMembers());
+        }
         add(status.place());
         add(status.topics());
         addSlow(status.slow());

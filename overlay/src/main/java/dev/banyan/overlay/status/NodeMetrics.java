@@ -69,12 +69,12 @@ public final class NodeMetrics {
     private void add(NodeStatus.Membership membership) {
         all.gauge(
                 "banyan_cluster_joined",
-                "1 if the node is a member of its cluster, else 0.",
+                "1 if the node is a member of its cluster or, as an edge node, has been admitted, else 0.",
                 membership.state().equals("MEMBER") ? 1 : 0);
         all.gauges(
                 "banyan_cluster_members",
                 "Cluster members known to the node, including itself, by Pekko Cluster status (Joining,"
-                        + " WeaklyUp, Up, Leaving, Exiting, Down).",
+                        + " WeaklyUp, Up, Leaving, Exiting, Down). An edge node reports only itself, as Edge.",
                 "status",
                 membership.members().stream()
                         .collect(

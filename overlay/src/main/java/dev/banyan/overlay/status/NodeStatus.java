@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pid process ID
  * @param incarnation distinguishes the starts of a node; increases with each
- * @param controlAddress the advertised control address, as other nodes name it in their seeds
+ * @param controlAddress the advertised control address, as other nodes name it in their seeds; on an edge node, its link address
  * @param dataAddress the advertised address for links
  * @param slow slow neighbours and subscribers, in the order of their first occurrence
  * @param transfersRunning transfers that are incomplete on this node or, if it is the source, on a recipient
@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param progress null from an older node
  * @param resources null from an older node
  * @param certificate null without TLS
+ * @param role {@code core} or {@code edge}; null from an older node
+ * @param groupMembers the number of known members of the group by role, including this node; null from an older node
  */
 public record NodeStatus(
         String name,
@@ -42,7 +44,9 @@ public record NodeStatus(
         @Nullable Fetched fetched,
         @Nullable Progress progress,
         @Nullable Resources resources,
-        @Nullable Certificate certificate) {
+        @Nullable Certificate certificate,
+        @Nullable String role,
+        @Nullable SortedMap<String, Integer> groupMembers) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }
@@ -155,7 +159,7 @@ public record NodeStatus(
      *
      * @param state JOINING, MEMBER, REBUILDING (downed and rejoining) or LEAVING
      * @param detail what the node is waiting for, or a hint at a misconfiguration; may be empty
-     * @param members the known members including this node, sorted by name
+     * @param members the known core nodes including this node, sorted by name; an edge node lists only itself
      */
     public record Membership(String state, String detail, List<String> seeds, List<Member> members) {
         public Membership {
@@ -167,7 +171,7 @@ public record NodeStatus(
     /**
      * A member of the cluster.
      *
-     * @param status its Pekko Cluster status: Joining, WeaklyUp, Up, Leaving, Exiting or Down
+     * @param status its Pekko Cluster status: Joining, WeaklyUp, Up, Leaving, Exiting or Down; Edge for an edge node
      * @param version its version of Banyan; null from an older node
      */
     public record Member(

@@ -175,6 +175,7 @@ class PackageDirectionTest {
                         "overlay.fetch",
                         "overlay.group..",
                         "overlay.hook",
+                        "overlay.link",
                         "overlay.live",
                         "overlay.live.core",
                         "overlay.membership",

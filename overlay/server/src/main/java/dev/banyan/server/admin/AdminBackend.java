@@ -6,6 +6,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
@@ -28,6 +29,7 @@ import dev.banyan.server.admin.json.WhyReport;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -155,6 +157,9 @@ public interface AdminBackend {
 
     /** Returns the group's members, sorted by name. */
     List<MemberInfo> groupMembers();
+
+    /** Returns the roles of the group's members, by name. */
+    Map<String, NodeRole> roles();
 
     /** Returns the live members whose labels the node has received. */
     Set<String> membersWithKnownLabels();

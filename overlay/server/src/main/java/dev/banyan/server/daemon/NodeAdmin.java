@@ -7,6 +7,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Questions;
@@ -59,6 +60,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +82,9 @@ final class NodeAdmin implements AdminBackend {
         this.reload = reload;
         this.sent = new SubmittedTransfers(
                 node.name(), group, node.settings().group().directory().endedMax());
-        watchMembers();
+        if (!node.settings().edge().isEdge()) {
+            watchMembers();
+        }
     }
 
     /** The cluster forgets a dead member after banyan.membership.down-after, whether or not a console was open to see it. */
@@ -88,10 +92,7 @@ final class NodeAdmin implements AdminBackend {
         if (!node.ended().toCompletableFuture().isDone()) {
             node.cluster().whenComplete((cluster, failure) -> {
                 if (cluster != null) {
-                    lost.observe(
-                            Instant.now(),
-                            cluster.members(),
-                            group.members().stream().map(MemberInfo::name).toList());
+                    lost.observe(Instant.now(), cluster.members(), group.roles().keySet());
                 }
                 CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS)
                         .execute(this::watchMembers);
@@ -113,7 +114,8 @@ final class NodeAdmin implements AdminBackend {
         Map<String, TreeSurvey.Member> members = new TreeMap<>();
         survey.members().forEach(member -> members.put(member.name(), member));
         List<TreeReport.Node> nodes = new ArrayList<>();
-        survey.members().forEach(member -> nodes.add(nodeOf(member, depth(member, members))));
+        Map<String, NodeRole> roles = group.roles();
+        survey.members().forEach(member -> nodes.add(nodeOf(member, depth(member, members), roles.get(member.name()))));
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
@@ -138,7 +140,7 @@ final class NodeAdmin implements AdminBackend {
         return -1;
     }
 
-    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth) {
+    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth, @Nullable NodeRole role) {
         List<TreeReport.Link> links = member.neighbours().stream()
                 .map(n -> new TreeReport.Link(
                         n.name(),
@@ -163,7 +165,8 @@ final class NodeAdmin implements AdminBackend {
                 member.attached(),
                 JsonNumbers.orNull(member.coordinateErrorP50()),
                 member.fanOut(),
-                links);
+                links,
+                role == null ? null : role.text());
     }
 
     @Override
@@ -386,6 +389,11 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public List<MemberInfo> groupMembers() {
         return group.members();
+    }
+
+    @Override
+    public Map<String, NodeRole> roles() {
+        return group.roles();
     }
 
     @Override

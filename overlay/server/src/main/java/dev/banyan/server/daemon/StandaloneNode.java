@@ -189,8 +189,8 @@ public final class StandaloneNode implements AutoCloseable {
     /** Returns one line with the node's name, group and addresses. */
     public synchronized String summary() {
         AdminServer running = admin;
-        return "node " + node.name() + " of group " + group.name() + ": control " + node.controlAddress() + ", data "
-                + node.dataAddress()
+        String addresses = node.settings().edge().isEdge() ? "edge" : "control " + node.controlAddress();
+        return "node " + node.name() + " of group " + group.name() + ": " + addresses + ", data " + node.dataAddress()
                 + (running == null
                         ? ""
                         : ", admin http://" + running.address().getHostString() + ":"

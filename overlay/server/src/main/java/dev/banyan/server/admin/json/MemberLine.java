@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.json;
 
 import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.RoundTrip;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member of the group.
  *
- * @param address its control address
+ * @param address the control address of a core node, the link address of an edge node, or {@code outbound}
  * @param runsSeconds its uptime; accurate only if the clocks of both machines agree
  * @param rttMillis round-trip time from this node; null if unknown, and for this node itself
  * @param rttEstimated whether that time is predicted from network coordinates, not measured
  * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an
  *     older node
+ * @param role {@code core} or {@code edge}; null from an older node, whose members are all core nodes
  */
 public record MemberLine(
         String name,
@@ -26,14 +28,20 @@ public record MemberLine(
         SortedMap<String, String> labels,
         @Nullable Double rttMillis,
         boolean rttEstimated,
-        @Nullable Boolean labelsKnown) {
+        @Nullable Boolean labelsKnown,
+        @Nullable String role) {
     private static final double MILLI_NANOS = 1e6;
 
     public MemberLine {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    public static MemberLine of(MemberInfo member, Instant now, @Nullable RoundTrip roundTrip, boolean labelsKnown) {
+    public static MemberLine of(
+            MemberInfo member,
+            Instant now,
+            @Nullable RoundTrip roundTrip,
+            boolean labelsKnown,
+            @Nullable NodeRole role) {
         long seconds = Math.max(0, Duration.between(member.since(), now).toSeconds());
         return new MemberLine(
                 member.name(),
@@ -42,6 +50,7 @@ public record MemberLine(
                 member.labels(),
                 roundTrip == null ? null : roundTrip.time().toNanos() / MILLI_NANOS,
                 roundTrip != null && roundTrip.estimated(),
-                labelsKnown);
+                labelsKnown,
+                role == null ? null : role.text());
     }
 }

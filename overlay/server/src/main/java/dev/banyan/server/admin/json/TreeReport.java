@@ -39,6 +39,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
      *     measurement
      * @param fanOut maximum number of children
      * @param links the parent, then the children by name
+     * @param role {@code core} or {@code edge}; null from an older node, and for a member that has just joined
      */
     public record Node(
             String name,
@@ -49,7 +50,8 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
             boolean attached,
             @Nullable Double coordinateErrorP50,
             int fanOut,
-            List<Link> links) {
+            List<Link> links,
+            @Nullable String role) {
         public Node {
             children = List.copyOf(children);
             links = List.copyOf(links);

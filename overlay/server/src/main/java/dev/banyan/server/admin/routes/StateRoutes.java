@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.server.admin.AdminBackend;
@@ -41,9 +42,14 @@ final class StateRoutes extends AllDirectives {
         return onSuccess(roundTrips, found -> {
             Instant now = Instant.now();
             Set<String> labelled = backend.membersWithKnownLabels();
+            Map<String, NodeRole> roles = backend.roles();
             List<MemberLine> members = backend.groupMembers().stream()
-                    .map(member ->
-                            MemberLine.of(member, now, found.get(member.name()), labelled.contains(member.name())))
+                    .map(member -> MemberLine.of(
+                            member,
+                            now,
+                            found.get(member.name()),
+                            labelled.contains(member.name()),
+                            roles.get(member.name())))
                     .toList();
             return complete(Responses.json(StatusCodes.OK, Map.of("members", members)));
         });

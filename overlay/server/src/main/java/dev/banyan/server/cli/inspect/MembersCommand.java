@@ -1,16 +1,29 @@
 package dev.banyan.server.cli.inspect;
 
+import dev.banyan.overlay.NodeRole;
+import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.RoleConverter;
+import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.Table;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code banyan members}: lists the members of the group. */
 @Command(
@@ -20,11 +33,35 @@ import picocli.CommandLine.Option;
             "Shows each member's address, uptime, labels and round-trip time from this node. Times"
                     + " marked with ~ are estimated from network coordinates; the others are measured.",
             "Set labels in a node's configuration, as in 'banyan.labels { role = web }', and select"
-                    + " members by label with --to or --where in other commands."
+                    + " members by label with --to or --where in other commands.",
+            "A group with edge nodes also has a column for each member's role (banyan.role). A large group is"
+                    + " summarized on stderr, and a terminal shows only its first 50 members, core nodes first. The"
+                    + " exit code is 1 if no member matches the filters."
         },
-        footer = {"banyan members", "banyan members --json"})
+        footer = {"banyan members", "banyan members 'web-*' --where stage=test", "banyan members --role core --json"})
 public final class MembersCommand implements Runnable {
     private final Console console;
+
+    @Parameters(
+            paramLabel = "NAME",
+            description = "List only members with one of these names, in which * matches any text.")
+    private List<String> names = List.of();
+
+    @Option(
+            names = "--where",
+            paramLabel = "SELECTOR",
+            description = "List only members whose labels meet all of these conditions, such as stage=test,role!=db.")
+    private List<String> where = List.of();
+
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            converter = RoleConverter.class,
+            description = "List only core nodes or only edge nodes: core or edge.")
+    private @Nullable NodeRole role;
+
+    @Option(names = "--all", description = "Do not shorten the list on a terminal.")
+    private boolean all;
 
     @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
@@ -32,32 +69,92 @@ public final class MembersCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
     MembersCommand(Console console) {
         this.console = console;
     }
 
     @Override
     public void run() {
+        Optional<Selector> selector = TargetOptions.selector(where, spec);
         List<MemberLine> members = node.client().members();
+        List<MemberLine> matching = members.stream()
+                .filter(member -> names.isEmpty() || names.stream().anyMatch(name -> matches(name, member.name())))
+                .filter(member -> role == null || role.text().equals(roleOf(member)))
+                .filter(member -> selector.map(
+                                it -> TargetOptions.hasKnownLabels(member) && it.matches(member.labels()))
+                        .orElse(true))
+                .toList();
         if (json) {
-            console.printJson(members);
-            return;
+            console.printJson(matching);
+        } else if (!matching.isEmpty()) {
+            print(members, matching);
         }
+        if (matching.isEmpty() && !members.isEmpty()) {
+            throw new CommandFailedException("no member matches; 'banyan members' without filters lists "
+                    + Format.count(members.size(), "member", "members"));
+        }
+    }
+
+    /** Matches the text between the wildcards from left to right, which needs no backtracking. */
+    private static boolean matches(String pattern, String name) {
+        String[] parts = pattern.split("\\*", -1);
+        if (parts.length == 1 || !name.startsWith(parts[0])) {
+            return name.equals(pattern);
+        }
+        int end = parts[0].length();
+        for (int i = 1; i < parts.length - 1; i++) {
+            int start = name.indexOf(parts[i], end);
+            if (start < 0) {
+                return false;
+            }
+            end = start + parts[i].length();
+        }
+        return name.substring(end).endsWith(parts[parts.length - 1]);
+    }
+
+    private void print(List<MemberLine> members, List<MemberLine> matching) {
+        boolean hasEdges = members.stream().anyMatch(member -> roleOf(member).equals(NodeRole.EDGE.text()));
+        if (members.size() > Listing.ROWS_MAX) {
+            console.note((matching.size() < members.size() ? matching.size() + " of " : "") + members.size()
+                    + " members: "
+                    + Listing.tally(
+                            matching.stream().map(MembersCommand::roleOf).toList()));
+        }
+        Listing listing = new Listing(console.outIsTerminal() && !all);
+        List<MemberLine> ordered = listing.shortens(matching.size())
+                ? matching.stream()
+                        .sorted(Comparator.comparing(MembersCommand::roleOf))
+                        .toList()
+                : matching;
         Table table = new Table()
                 .name("member")
-                .text("address", 1)
-                .figure("uptime", 1)
-                .figure("round trip", 1)
+                .text("role", 1)
+                .text("address", 2)
+                .figure("uptime", 2)
+                .figure("round trip", 2)
                 .name("labels");
-        members.forEach(member -> table.row(List.of(
-                member.name(),
-                member.address(),
-                Format.duration(Duration.ofSeconds(member.runsSeconds())),
-                roundTrip(member),
-                member.labels().entrySet().stream()
-                        .map(label -> label.getKey() + "=" + label.getValue())
-                        .collect(Collectors.joining(" ")))));
+        for (MemberLine member : listing.shown(ordered)) {
+            table.row(List.of(
+                    member.name(),
+                    hasEdges ? roleOf(member) : "",
+                    member.address(),
+                    Format.duration(Duration.ofSeconds(member.runsSeconds())),
+                    roundTrip(member),
+                    member.labels().entrySet().stream()
+                            .map(label -> label.getKey() + "=" + label.getValue())
+                            .collect(Collectors.joining(" "))));
+        }
         table.lines(console.resultColumns()).forEach(console::print);
+        listing.rest(matching.size(), "use --all, or filter by NAME, --where or --role")
+                .forEach(console::print);
+    }
+
+    private static String roleOf(MemberLine member) {
+        return Objects.requireNonNullElse(member.role(), NodeRole.CORE.text());
     }
 
     private static String roundTrip(MemberLine member) {

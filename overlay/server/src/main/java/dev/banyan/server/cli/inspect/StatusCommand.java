@@ -3,6 +3,7 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Listing;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +35,8 @@ public final class StatusCommand implements Runnable {
         if (json) {
             console.printJson(status);
         } else {
-            StatusText.of(status, console.resultColumns()).forEach(console::print);
+            StatusText.of(status, console.resultColumns(), new Listing(console.outIsTerminal()))
+                    .forEach(console::print);
         }
     }
 }

@@ -1,10 +1,12 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.Table;
 import dev.banyan.server.cli.text.Wrapping;
 import java.time.Duration;
@@ -12,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +31,33 @@ public final class StatusText {
     private final List<List<String>> lines = new ArrayList<>();
     private final int width;
 
-    private StatusText(int width) {
+    private final Listing listing;
+
+    private StatusText(int width, Listing listing) {
+        this.listing = listing;
         this.width = width;
     }
 
     /** @param width the maximum line length */
-    static List<String> of(NodeStatus status, int width) {
-        StatusText text = new StatusText(width - NAME_WIDTH);
+    static List<String> of(NodeStatus status, int width, Listing listing) {
+        StatusText text = new StatusText(width - NAME_WIDTH, listing);
         text.line(
                 "name",
                 status.name() + ", up " + Format.duration(Duration.ofSeconds((long) status.uptimeSeconds())) + ", pid "
                         + status.pid());
+        boolean isEdge = NodeRole.EDGE.text().equals(status.role());
         text.line("cluster", status.cluster() + ", group " + status.group());
-        text.line("addresses", "control " + status.controlAddress() + ", links " + status.dataAddress());
+        text.roles(status);
+        text.line(
+                "addresses",
+                (isEdge ? "" : "control " + status.controlAddress() + ", ") + "links " + status.dataAddress());
         text.certificate(status.certificate());
         text.pauses(status.pauses());
-        text.membership(status.membership());
+        if (isEdge) {
+            text.admission(status.membership());
+        } else {
+            text.membership(status.membership());
+        }
         text.place(status.place());
         text.traffic(status.traffic());
         text.topics(status.topics());
@@ -112,6 +127,24 @@ public final class StatusText {
         }
     }
 
+    /** Adds nothing for a group of core nodes, which the cluster's members describe. */
+    private void roles(NodeStatus status) {
+        Map<String, Integer> members = Objects.requireNonNullElse(status.groupMembers(), Map.of());
+        int edges = members.getOrDefault(NodeRole.EDGE.text(), 0);
+        if (edges > 0) {
+            int cores = members.getOrDefault(NodeRole.CORE.text(), 0);
+            line(
+                    "role",
+                    status.role() + "; the group has " + Format.count(cores, "core node", "core nodes") + " and "
+                            + Format.count(edges, "edge node", "edge nodes"));
+        }
+    }
+
+    private void admission(NodeStatus.Membership membership) {
+        line("membership", membership.state() + (membership.detail().isEmpty() ? "" : ": " + membership.detail()));
+        line("", "edge seeds: " + String.join(", ", membership.seeds()));
+    }
+
     private void membership(NodeStatus.Membership membership) {
         line(
                 "membership",
@@ -124,16 +157,20 @@ public final class StatusText {
             line("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
         }
         Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
-        membership
-                .members()
+        List<NodeStatus.Member> ordered = new ArrayList<>(membership.members());
+        if (listing.shortens(ordered.size())) {
+            ordered.sort(Comparator.comparing(m -> m.reachable() && m.status().equals("Up")));
+        }
+        listing.shown(ordered)
                 .forEach(m -> members.row(
                         List.of(m.name(), m.address(), m.status(), m.reachable() ? "reachable" : "UNREACHABLE")));
         members.lines(width).forEach(member -> lines.add(List.of("", member)));
+        listing.rest(ordered.size(), "see --json").forEach(rest -> line("", rest));
     }
 
     private void place(NodeStatus.Place place) {
         String children = place.children().size() + " of " + place.fanOut() + " children"
-                + (place.children().isEmpty() ? "" : ": " + String.join(", ", place.children()));
+                + (place.children().isEmpty() ? "" : ": " + listing.names(place.children()));
         line("position", where(place));
         line("", children + "; " + Format.count(place.subtreeMembers(), "descendant", "descendants"));
         Double error = place.coordinateErrorP50();

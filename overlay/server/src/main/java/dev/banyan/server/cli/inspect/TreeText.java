@@ -1,70 +1,152 @@
 package dev.banyan.server.cli.inspect;
 
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.TreeDrawing;
 import dev.banyan.server.cli.text.Wrapping;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /** Draws a group's tree, followed by the members that are not part of it. */
 final class TreeText {
     private static final String CHILD = "CHILD";
 
-    private final Map<String, TreeReport.Node> nodes = new LinkedHashMap<>();
+    /**
+     * What to draw.
+     *
+     * @param top the member whose subtree is drawn; empty for the whole group
+     * @param depth the number of levels below the top; if empty, as many as the listing allows
+     */
+    record View(Optional<String> top, OptionalInt depth, Listing listing) {}
 
-    private TreeText(TreeReport report) {
-        report.nodes().forEach(node -> nodes.put(node.name(), node));
+    private final TreeReport report;
+    private final View view;
+    private final TreeShape shape;
+    private final List<String> tops;
+    private final boolean hasEdges;
+    private final int depth;
+    private final Set<String> shown;
+
+    TreeText(TreeReport report, View view) {
+        this.report = report;
+        this.view = view;
+        this.shape = new TreeShape(report);
+        this.tops = view.top().map(List::of).orElseGet(shape::roots);
+        this.hasEdges =
+                report.nodes().stream().anyMatch(node -> NodeRole.EDGE.text().equals(node.role()));
+        this.depth = view.depth().orElseGet(() -> fittingDepth(shape.levels(tops), view.listing()));
+        this.shown = shape.below(tops, depth);
+    }
+
+    /** At least 1, so that a tree is never only its root. */
+    private static int fittingDepth(List<List<String>> levels, Listing listing) {
+        int rows = 0;
+        for (int level = 0; level < levels.size(); level++) {
+            rows += levels.get(level).size();
+            if (listing.shortens(rows)) {
+                return Math.max(1, level - 1);
+            }
+        }
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns the lines that precede the drawing of a large group or a subtree. */
+    List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        int members = report.nodes().size() + report.silent().size();
+        if (members > Listing.ROWS_MAX) {
+            List<String> roots = shape.roots();
+            List<List<String>> levels = shape.levels(roots);
+            int connected = levels.stream().mapToInt(List::size).sum();
+            lines.add(members + " members: " + connected + " in " + Format.count(roots.size(), "tree", "trees")
+                    + " of depth " + Math.max(0, levels.size() - 1)
+                    + count(report.nodes().size() - connected, "not connected to a root")
+                    + count(report.silent().size(), "did not respond")
+                    + count(report.lost().size(), "unreachable"));
+        }
+        view.top().ifPresent(top -> lines.add("path: " + String.join(" > ", shape.pathTo(top))));
+        return lines;
+    }
+
+    private static String count(int members, String state) {
+        return members == 0 ? "" : ", " + members + " " + state;
     }
 
     /** @param width the maximum line length */
-    static List<String> of(TreeReport report, boolean unicode, int width) {
-        TreeText text = new TreeText(report);
-        TreeDrawing drawing = new TreeDrawing(unicode, text::childrenOf, text::row);
-        report.nodes().stream().filter(node -> node.depth() == 0).forEach(root -> drawing.add(root.name()));
+    List<String> lines(boolean unicode, int width) {
+        TreeDrawing drawing = new TreeDrawing(unicode, this::shownChildren, this::row);
+        tops.forEach(drawing::add);
         List<String> lines = new ArrayList<>(drawing.text(width));
-        List<String> apart = drawing.missing(text.nodes.keySet());
-        if (!apart.isEmpty()) {
-            lines.addAll(Wrapping.lines("not connected to a root: " + String.join(", ", apart), width, 2));
+        Set<String> connected = shape.below(tops, Integer.MAX_VALUE);
+        if (shown.size() < connected.size() && view.depth().isEmpty()) {
+            lines.addAll(Wrapping.lines(
+                    "and " + (connected.size() - shown.size()) + " more below depth " + depth
+                            + "; use --all, --depth or 'banyan tree MEMBER'",
+                    width,
+                    2));
         }
-        if (!report.silent().isEmpty()) {
-            lines.addAll(Wrapping.lines("no response from: " + String.join(", ", report.silent()), width, 2));
+        if (view.top().isEmpty()) {
+            outside(connected).forEach(line -> lines.addAll(Wrapping.lines(line, width, 2)));
         }
-        report.lost()
-                .forEach(lost -> lines.addAll(
-                        Wrapping.lines("unreachable since " + lost.since() + ": " + lost.name(), width, 2)));
         if (lines.isEmpty()) {
             lines.add("no tree yet in group " + report.group());
         }
         return lines;
     }
 
-    /** If a parent and a child disagree, the child's report wins. */
-    private List<String> childrenOf(String parent) {
-        return nodes.values().stream()
-                .filter(node -> parent.equals(node.parent()))
+    private List<String> outside(Set<String> connected) {
+        Listing listing = view.listing();
+        List<String> lines = new ArrayList<>();
+        List<String> apart = report.nodes().stream()
                 .map(TreeReport.Node::name)
+                .filter(name -> !connected.contains(name))
                 .toList();
+        if (!apart.isEmpty()) {
+            lines.add("not connected to a root: " + listing.names(apart));
+        }
+        if (!report.silent().isEmpty()) {
+            lines.add("no response from: " + listing.names(report.silent()));
+        }
+        listing.shown(report.lost())
+                .forEach(lost -> lines.add("unreachable since " + lost.since() + ": " + lost.name()));
+        lines.addAll(listing.rest(report.lost().size(), "use --all"));
+        return lines;
+    }
+
+    private List<String> shownChildren(String parent) {
+        return shape.childrenOf(parent).stream().filter(shown::contains).toList();
     }
 
     private TreeDrawing.Row row(String name) {
-        TreeReport.Node node = Objects.requireNonNull(nodes.get(name), name);
-        int children = childrenOf(name).size();
-        String count = children == 0 ? "" : Format.count(children, "child", "children");
-        String attached = node.attached() ? "" : "not attached";
+        TreeReport.Node node = shape.node(name).orElseThrow();
+        int children = shape.childrenOf(name).size();
+        List<String> remarks = new ArrayList<>();
+        if (hasEdges && NodeRole.CORE.text().equals(node.role())) {
+            remarks.add(NodeRole.CORE.text());
+        }
+        if (children > 0) {
+            remarks.add(Format.count(children, "child", "children"));
+            if (shownChildren(name).isEmpty()) {
+                remarks.add((shape.below(List.of(name), Integer.MAX_VALUE).size() - 1) + " below");
+            }
+        }
+        if (!node.attached()) {
+            remarks.add("not attached");
+        }
         return new TreeDrawing.Row(
                 name,
                 List.of(node.parent() == null ? "root" : Format.millis(node.rttMillis()), sentDownTo(node)),
-                count + (count.isEmpty() || attached.isEmpty() ? "" : ", ") + attached);
+                String.join(", ", remarks));
     }
 
     private String sentDownTo(TreeReport.Node node) {
         return Optional.ofNullable(node.parent())
-                .flatMap(parent -> Optional.ofNullable(nodes.get(parent)))
+                .flatMap(shape::node)
                 .flatMap(parent -> parent.links().stream()
                         .filter(link ->
                                 link.peer().equals(node.name()) && link.role().equals(CHILD))

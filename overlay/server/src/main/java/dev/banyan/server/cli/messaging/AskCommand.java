@@ -7,10 +7,17 @@ import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,10 +29,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Send a query to members and print their responses.",
             "On each member, 'banyan answer' or an application responds. Members that fail or do not"
-                    + " respond are listed on stderr. The exit code is 0 if at least one member responds."
+                    + " respond are listed on stderr. The exit code is 0 if at least one member responds.",
+            "With more than 50 members, a summary comes first on stderr, and a terminal shows equal responses only once."
         },
         footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --within 5s"})
 public final class AskCommand implements Runnable {
+    /** Of the members that gave the same response. */
+    private static final int EXAMPLES_MAX = 3;
+
     private final Console console;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
@@ -50,6 +61,9 @@ public final class AskCommand implements Runnable {
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
+    @Option(names = "--all", description = "Print a line for each member, also on a terminal.")
+    private boolean all;
+
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
@@ -64,25 +78,51 @@ public final class AskCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         AnswersReport report = client.queries().ask(topic, text, within, targets.members(console, client));
-        if (json) {
-            console.printJson(report);
-        } else {
-            report.answers().forEach((member, answer) -> console.print(member + ": " + answer.strip()));
-        }
-        report.failures().forEach((member, cause) -> console.note("banyan: failed on " + member + ": " + cause));
+        Listing listing = new Listing(console.outIsTerminal() && !all);
         List<String> without = report.without().stream()
                 .filter(member -> !report.failures().containsKey(member))
                 .toList();
+        int asked = report.answers().size()
+                + report.without().size()
+                + report.silent().size();
+        if (json) {
+            console.printJson(report);
+        } else {
+            if (asked > Listing.ROWS_MAX) {
+                console.note("banyan: " + report.answers().size() + " of " + asked + " members responded");
+            }
+            lines(report.answers(), "", listing).forEach(console::print);
+        }
+        lines(report.failures(), "banyan: failed on ", listing).forEach(console::note);
         if (!without.isEmpty()) {
-            console.note("banyan: no response from " + String.join(", ", without));
+            console.note("banyan: no response from " + listing.names(without));
         }
         if (!report.silent().isEmpty()) {
             console.note(
-                    "banyan: no response within " + Durations.text(within) + ": " + String.join(", ", report.silent()));
+                    "banyan: no response within " + Durations.text(within) + ": " + listing.names(report.silent()));
         }
         if (report.answers().isEmpty()) {
             throw new CommandFailedException(withoutResponses(report));
         }
+    }
+
+    /** Returns a line for each member or, if that is too long, for each distinct text, the most frequent first. */
+    private static List<String> lines(SortedMap<String, String> byMember, String prefix, Listing listing) {
+        List<String> lines = new ArrayList<>();
+        if (!listing.shortens(byMember.size())) {
+            byMember.forEach((member, text) -> lines.add(prefix + member + ": " + text.strip()));
+            return lines;
+        }
+        Map<String, List<String>> byText = new LinkedHashMap<>();
+        byMember.forEach((member, text) ->
+                byText.computeIfAbsent(text.strip(), same -> new ArrayList<>()).add(member));
+        List<Map.Entry<String, List<String>>> groups = new ArrayList<>(byText.entrySet());
+        groups.sort(Comparator.comparingInt(group -> -group.getValue().size()));
+        listing.shown(groups)
+                .forEach(group ->
+                        lines.add(prefix + Format.names(group.getValue(), EXAMPLES_MAX) + ": " + group.getKey()));
+        lines.addAll(listing.rest(groups.size(), "use --all, --to or --where"));
+        return lines;
     }
 
     private String withoutResponses(AnswersReport report) {

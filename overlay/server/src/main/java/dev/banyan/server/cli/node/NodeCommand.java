@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.node;
 
+import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.cli.CommandFailedException;
@@ -10,6 +12,7 @@ import dev.banyan.server.cli.LeaveOnSignal;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.options.RoleConverter;
 import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.tree.config.UnavailableSettingException;
 import java.nio.file.Path;
@@ -20,7 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,6 +41,8 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "banyan node --config conf/node-1.conf",
+            "# Run it as an edge node",
+            "banyan node --config node.conf --edge-seed 10.0.0.7:7360",
             "# Validate a configuration without starting the node",
             "banyan node --config /etc/banyan/node.conf --check"
         })
@@ -67,6 +74,20 @@ public final class NodeCommand implements Runnable, OwnLogging {
             description = "Override a setting, such as banyan.tree.fan-out=3. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            converter = RoleConverter.class,
+            description = "The role of the node: core or edge (default: edge with --edge-seed, else banyan.role).")
+    private @Nullable NodeRole role;
+
+    @Option(
+            names = "--edge-seed",
+            paramLabel = "HOST:PORT",
+            description = "The link address of a core node, through which this node joins as an edge node. Replaces"
+                    + " banyan.edge-seeds. Repeatable.")
+    private List<String> edgeSeeds = new ArrayList<>();
+
     @Option(names = "--check", description = "Validate the configuration and exit.")
     private boolean check;
 
@@ -93,10 +114,22 @@ public final class NodeCommand implements Runnable, OwnLogging {
         LogLevel.info.applyToNode();
     }
 
+    private List<String> allOverrides() {
+        List<String> all = new ArrayList<>(overrides);
+        if (!edgeSeeds.isEmpty()) {
+            all.add("banyan.edge-seeds=["
+                    + edgeSeeds.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(",")) + "]");
+        }
+        if (role != null || !edgeSeeds.isEmpty()) {
+            all.add("banyan.role=" + (role == null ? NodeRole.EDGE : role).text());
+        }
+        return all;
+    }
+
     private final class OwnProcess implements NodeProcess {
         @Override
         public OverlaySettings settings() {
-            return runner.load(config, overrides);
+            return runner.load(config, allOverrides());
         }
 
         @Override
@@ -107,7 +140,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     @Override
     public void run() {
-        OverlaySettings settings = runner.load(config, overrides);
+        OverlaySettings settings = runner.load(config, allOverrides());
         if (check) {
             runner.check(settings);
             console.print(config + ": ok");

@@ -62,6 +62,16 @@ public final class TargetOptions {
 
     /** The conditions of all {@code --where} options. */
     public Optional<Selector> where() {
+        return selector(where, spec);
+    }
+
+    /** Whether a selector can be applied to the member. */
+    public static boolean hasKnownLabels(MemberLine member) {
+        return Objects.requireNonNullElse(member.labelsKnown(), !member.labels().isEmpty());
+    }
+
+    /** Parses the values of a command's {@code --where} options; empty if there are none. */
+    public static Optional<Selector> selector(List<String> where, CommandSpec spec) {
         try {
             return where.isEmpty() ? Optional.empty() : Optional.of(Selector.parse(String.join(",", where)));
         } catch (IllegalArgumentException e) {
@@ -101,8 +111,7 @@ public final class TargetOptions {
         List<MemberLine> members = client.members();
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         members.stream()
-                .filter(member -> Objects.requireNonNullElse(
-                        member.labelsKnown(), !member.labels().isEmpty()))
+                .filter(TargetOptions::hasKnownLabels)
                 .forEach(member -> known.put(member.name(), member.labels()));
         if (looksLikeBoth) {
             console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "

@@ -78,10 +78,15 @@ public final class Format {
 
     /** Lists the first {@value #NAMES_MAX} names and counts the others, as in {@code a, b and 3 more}. */
     public static String names(List<String> names) {
-        int more = names.size() - NAMES_MAX;
+        return names(names, NAMES_MAX);
+    }
+
+    /** Lists the first {@code max} names and counts the others. */
+    public static String names(List<String> names, int max) {
+        int more = names.size() - max;
         return more <= 0
                 ? String.join(", ", names)
-                : String.join(", ", names.subList(0, NAMES_MAX)) + " and " + more + " more";
+                : String.join(", ", names.subList(0, max)) + " and " + more + " more";
     }
 
     /** As in {@code 1 child}, {@code 3 children}. */

@@ -5,10 +5,11 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -63,7 +64,18 @@ final class DryRunMonitor {
                         "OLDER",
                         "this member, or one that relays to it, is too old for dry runs; upgrade it")));
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
-        Columns.lines(Columns.left(3), rows).forEach(line -> console.print("  " + line));
+        Listing listing = new Listing(console.outIsTerminal());
+        if (listing.shortens(rows.size())) {
+            // Problems first.
+            Collections.rotate(rows, -rehearsal.lacking().size());
+            long current = rehearsal.lacking().stream()
+                    .filter(lack -> lack.bytes() == 0)
+                    .count();
+            long bytes =
+                    rehearsal.lacking().stream().mapToLong(lack -> lack.bytes()).sum();
+            console.print("  " + current + " up to date; the others need " + Format.bytes(bytes) + " in total");
+        }
+        listing.lines(rows, "see --json").forEach(line -> console.print("  " + line));
     }
 
     private static void require(SendReport report) {

@@ -51,7 +51,7 @@ final class FileReception {
      * @param directory the target directory
      * @param timeout the limit from the start of the node until the file is complete
      */
-    record Request(String group, Optional<String> fileName, Path directory, Duration timeout) {}
+    record Request(String group, Optional<String> fileName, Path directory, Duration timeout, boolean isEdge) {}
 
     /**
      * The JSON result.
@@ -135,13 +135,16 @@ final class FileReception {
         long deadline = System.nanoTime() + Math.min(remainingNanos(), JOIN_TIMEOUT.toNanos());
         while (true) {
             ClusterView view = node.cluster().toCompletableFuture().join();
-            if (view.state() == ClusterView.State.MEMBER && view.members().size() > 1) {
+            if (view.state() == ClusterView.State.MEMBER
+                    && (request.isEdge() || view.members().size() > 1)) {
                 return;
             }
             view.obstacle().ifPresent(obstacle -> {
                 throw new CommandFailedException("cannot join the cluster: " + obstacle);
             });
-            if (System.nanoTime() >= deadline) {
+            if (System.nanoTime() >= deadline && request.isEdge()) {
+                throw new CommandFailedException(edgeAdvice(view));
+            } else if (System.nanoTime() >= deadline) {
                 throw new CommandFailedException("cannot join a cluster through " + view.seeds()
                         + " (--seed); check that a node is running there, that it can reach this one at "
                         + node.controlAddress()
@@ -150,6 +153,11 @@ final class FileReception {
             }
             pause(POLL_INTERVAL);
         }
+    }
+
+    private static String edgeAdvice(ClusterView view) {
+        return (view.detail().isEmpty() ? "" : view.detail() + "; ") + "check that " + view.seeds()
+                + " (--edge-seed) are link addresses as 'banyan status' shows them, and that --cluster matches";
     }
 
     private Group join(String name) {
@@ -161,7 +169,9 @@ final class FileReception {
         } catch (TimeoutException e) {
             throw timedOut(
                     "not attached to the tree of group " + name,
-                    "check --seed and --cluster against 'banyan status' on a node of the cluster");
+                    request.isEdge()
+                            ? edgeAdvice(node.cluster().toCompletableFuture().join())
+                            : "check --seed and --cluster against 'banyan status' on a node of the cluster");
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot join group " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {

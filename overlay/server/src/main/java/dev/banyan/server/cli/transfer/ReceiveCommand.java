@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "banyan receive main --into /tmp/in --seed 10.0.0.7:7350 --host 10.0.0.20",
+            "banyan receive main --into . --edge-seed 10.0.0.7:7360 --host 10.0.0.20",
             "banyan receive main --into . --seed 127.0.0.1:7351 --file app.tar"
         })
 public final class ReceiveCommand implements Runnable {
@@ -74,10 +75,16 @@ public final class ReceiveCommand implements Runnable {
 
     @Option(
             names = "--seed",
-            required = true,
             paramLabel = "HOST:PORT",
             description = "The control address of a node in the cluster, as shown by 'banyan status'." + " Repeatable.")
     private List<String> seeds = new ArrayList<>();
+
+    @Option(
+            names = "--edge-seed",
+            paramLabel = "HOST:PORT",
+            description =
+                    "The link address of a core node, to join as an edge node instead of with --seed. Repeatable.")
+    private List<String> edgeSeeds = new ArrayList<>();
 
     @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster name (default: banyan.cluster).")
     private @Nullable String cluster;
@@ -130,6 +137,11 @@ public final class ReceiveCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
         }
+        if (seeds.isEmpty() == edgeSeeds.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "give either --seed=HOST:PORT to join as a core node, or --edge-seed=HOST:PORT to join as an edge node");
+        }
         Path directory = directory();
         // Nodes may leave during the wait, and Pekko warns of each one that it cannot reach.
         LogLevel.expectWarningsOf("org.apache.pekko");
@@ -151,10 +163,11 @@ public final class ReceiveCommand implements Runnable {
     }
 
     private FileReception.Result receive(OverlaySettings settings, Path staging, Path directory) {
-        FileReception.Request request = new FileReception.Request(group, Optional.ofNullable(file), directory, timeout);
+        FileReception.Request request =
+                new FileReception.Request(group, Optional.ofNullable(file), directory, timeout, !edgeSeeds.isEmpty());
         try (Overlay node = starter.apply(settings)) {
-            console.note(
-                    "banyan: " + node.name() + " is joining group " + group + " through " + String.join(", ", seeds));
+            console.note("banyan: " + node.name() + " is joining group " + group + " through "
+                    + String.join(", ", seeds.isEmpty() ? edgeSeeds : seeds));
             return new FileReception(console, node, request, staging, signal).receive();
         }
     }
@@ -196,6 +209,9 @@ public final class ReceiveCommand implements Runnable {
                 .withName(name == null ? ownName() : name)
                 .withSeeds(seeds)
                 .with("banyan.bulk.receive-directory", directory.toString());
+        if (!edgeSeeds.isEmpty()) {
+            settings = settings.withEdgeSeeds(edgeSeeds);
+        }
         if (cluster != null) {
             settings = settings.with("banyan.cluster", cluster);
         }

@@ -4,20 +4,21 @@ import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferMembers.Member;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.Table;
 import dev.banyan.server.cli.text.Wrapping;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Formats each recipient's progress in a transfer. Verified recipients come first, so that problems are at the end. */
+/** Formats each recipient's progress in a transfer. Verified recipients come first, so that problems are at the end; in a shortened list they come last. */
 final class RecipientsText {
     private static final String VERIFIED = "VERIFIED";
 
     private RecipientsText() {}
 
     /** @param width the maximum line length */
-    static List<String> of(TransferMembers found, int width) {
+    static List<String> of(TransferMembers found, int width, Listing listing) {
         TransferReport transfer = found.transfer();
         List<String> lines = new ArrayList<>(Wrapping.lines(
                 transfer.fileName() + ", " + TransferTable.size(transfer) + ", from " + transfer.source() + ": "
@@ -25,11 +26,21 @@ final class RecipientsText {
                 width,
                 2));
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
-        found.members().stream()
-                .sorted(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
-                        .thenComparing(Member::member))
-                .forEach(m -> table.row(List.of(m.member(), state(m), done(m, transfer), detail(m))));
+        List<Member> members = new ArrayList<>(found.members());
+        if (listing.shortens(members.size())) {
+            lines.add("  "
+                    + Listing.tally(members.stream().map(RecipientsText::state).toList()));
+            members.sort(Comparator.comparingInt(RecipientsText::urgency)
+                    .reversed()
+                    .thenComparing(Member::verifiedBytes)
+                    .thenComparing(Member::member));
+        } else {
+            members.sort(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
+                    .thenComparing(Member::member));
+        }
+        listing.shown(members).forEach(m -> table.row(List.of(m.member(), state(m), done(m, transfer), detail(m))));
         table.lines(width).forEach(line -> lines.add("  " + line));
+        listing.rest(members.size(), "use --all").forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
             lines.addAll(Wrapping.lines(
                     "only " + transfer.source() + " knows the progress of the other recipients; run this command there",
@@ -37,6 +48,14 @@ final class RecipientsText {
                     0));
         }
         return lines;
+    }
+
+    private static int urgency(Member member) {
+        return switch (state(member)) {
+            case "verified" -> 0;
+            case "waiting", "receiving" -> 1;
+            default -> 2;
+        };
     }
 
     /** As in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */

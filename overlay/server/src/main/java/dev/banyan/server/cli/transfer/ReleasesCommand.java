@@ -113,7 +113,7 @@ public final class ReleasesCommand implements Runnable {
                 .sorted()
                 .forEach(directory -> noteDifferences(directory, report));
         if (!report.silent().isEmpty()) {
-            console.note("banyan: no response from " + String.join(", ", report.silent()));
+            console.note("banyan: no response from " + listed(report.silent()));
         }
     }
 

@@ -14,6 +14,7 @@ import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
+import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.tree.config.BitRate;
 import java.io.InputStream;
@@ -200,7 +201,7 @@ public final class SendCommand implements Runnable {
                 .map(ReleasesReport.Version::member)
                 .toList();
         if (!without.isEmpty()) {
-            console.note("banyan: owners were not applied on " + String.join(", ", without)
+            console.note("banyan: owners were not applied on " + Format.names(without)
                     + ": these nodes must run as root with banyan.bulk.receive-owners = on");
         }
     }

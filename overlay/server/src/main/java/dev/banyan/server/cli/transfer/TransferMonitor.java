@@ -11,8 +11,8 @@ import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,7 +156,13 @@ public final class TransferMonitor {
         if (report.hooks() != null) {
             report.hooks().failures().forEach(f -> rows.add(List.of(f.member(), "HOOK", HookText.of(f.hook()))));
         }
-        Columns.lines(Columns.left(3), rows).forEach(missing -> console.print("  " + missing));
+        Listing listing = new Listing(console.outIsTerminal());
+        if (listing.shortens(rows.size())) {
+            console.print(
+                    "  " + Listing.tally(rows.stream().map(row -> row.get(1)).toList()));
+        }
+        listing.lines(rows, "see 'banyan transfers show " + report.id() + node.typed() + " --all'")
+                .forEach(missing -> console.print("  " + missing));
     }
 
     private static boolean complete(SendReport report) {

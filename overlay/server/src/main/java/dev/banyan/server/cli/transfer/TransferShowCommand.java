@@ -2,6 +2,7 @@ package dev.banyan.server.cli.transfer;
 
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.text.Listing;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,6 +26,11 @@ final class TransferShowCommand implements Runnable {
             description = "The transfer ID, as listed by 'banyan transfers'.")
     private String id = "";
 
+    @Option(
+            names = "--all",
+            description = "List all recipients on a terminal, not only the 50 that are furthest behind.")
+    private boolean all;
+
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
@@ -43,7 +49,8 @@ final class TransferShowCommand implements Runnable {
         if (json) {
             console.printJson(found);
         } else {
-            RecipientsText.of(found, console.resultColumns()).forEach(console::print);
+            RecipientsText.of(found, console.resultColumns(), new Listing(console.outIsTerminal() && !all))
+                    .forEach(console::print);
         }
     }
 }

@@ -132,6 +132,7 @@ function open({ readOnly }) {
         say(
             at("facts"),
             [
+                status.role === "edge" ? "edge node" : "",
                 `group ${status.group}`,
                 members ? format.count(members, "member", "members") : "",
                 group.lost.length ? `${group.lost.length} unreachable` : "",
@@ -152,9 +153,9 @@ function open({ readOnly }) {
         tree.update(group);
         place.tree(group);
         const apart = [
-            group.adrift.length ? `Not connected to a root: ${group.adrift.map((m) => m.name).join(", ")}` : "",
-            group.silent.length ? `No response from: ${group.silent.join(", ")}` : "",
-            group.lost.length ? `Unreachable: ${group.lost.map((m) => `${m.name} (since ${format.time(m.since)})`).join(", ")}` : "",
+            group.adrift.length ? `Not connected to a root: ${format.names(group.adrift.map((m) => m.name))}` : "",
+            group.silent.length ? `No response from: ${format.names(group.silent)}` : "",
+            group.lost.length ? `Unreachable: ${format.names(group.lost.map((m) => `${m.name} (since ${format.time(m.since)})`))}` : "",
         ];
         say(at("apart"), apart.filter(Boolean).join(". "));
         if (known !== group.members.size) list(names, [...group.members.keys()], String, (name) => h("option", { value: name }), () => {});

@@ -45,6 +45,14 @@ export function count(number, one, many) {
 }
 
 /** By the clock on the wall, with the date unless it is today. */
+const NAMES_MAX = 20;
+
+/** Lists the first names and counts the others, as in "a, b and 3 more". */
+export function names(all) {
+    const more = all.length - NAMES_MAX;
+    return all.slice(0, NAMES_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
 export function time(instant) {
     const at = new Date(instant);
     if (Number.isNaN(at.getTime())) return instant;

@@ -50,7 +50,8 @@ export class Group {
         this.roots = [...this.members.values()].filter((member) => member.depth === 0);
         this.adrift = [...this.members.values()].filter((member) => member.depth < 0);
         this.lost = report.lost;
-        this.silent = report.silent.filter((name) => !this.lost.some((member) => member.name === name));
+        const lost = new Set(this.lost.map((member) => member.name));
+        this.silent = report.silent.filter((name) => !lost.has(name));
         this.#spread();
     }
 

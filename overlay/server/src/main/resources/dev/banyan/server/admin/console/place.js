@@ -46,6 +46,7 @@ export class PlaceView {
         const member = group.members.get(name);
         const facts = member
             ? [
+                  ...(member.role ? [["role", member.role]] : []),
                   ["children", `${member.children.length} of ${member.fanOut}`],
                   ["received from parent", member.parent === null ? "–" : format.bytes(member.sentDown ?? 0)],
                   ["round trip to parent", member.parent === null ? "–" : format.millis(member.rttMillis)],

@@ -5,6 +5,8 @@ import * as format from "./format.js";
 import { ask, order } from "./node.js";
 
 /** Older ones are counted. */
+/** Rows of one transfer, each of which is redrawn every second. */
+const MEMBERS_MAX = 100;
 const SHOWN_MAX = 50;
 /** Running files of which the tree shows how far members are. */
 const WATCHED_MAX = 4;
@@ -150,9 +152,15 @@ export class TransfersView {
         if (!found) return;
         const { transfer, members } = found;
         const isFine = (m) => m.state === "VERIFIED" && !hookFailed(m);
-        const lacking = [...members].sort(
-            (a, b) => isFine(a) - isFine(b) || byName.compare(a.member, b.member),
-        );
+        const isBad = (m) => ["FAILED", "GONE"].includes(m.state) || hookFailed(m);
+        // A shortened list must not omit a failure in favour of a member that is still receiving.
+        const failuresFirst = members.length > MEMBERS_MAX ? (a, b) => isBad(b) - isBad(a) : () => 0;
+        const lacking = [...members]
+            .sort((a, b) => failuresFirst(a, b) || isFine(a) - isFine(b) || byName.compare(a.member, b.member))
+            .slice(0, MEMBERS_MAX);
+        const omitted = members.length - lacking.length;
+        if (omitted) element.dataset.rest = `and ${omitted} more; 'banyan transfers show --all' lists them`;
+        else delete element.dataset.rest;
         const create = () => h("li", {}, h("span", { className: "name" }), h("progress"), h("span", { className: "state" }));
         list(element, lacking, (m) => m.member, create, (item, m) => {
             const [name, progress, state] = item.children;
@@ -160,9 +168,8 @@ export class TransfersView {
             bar(progress, m.verifiedBytes, transfer.fileBytes);
             const word = hookText(m) || (MEMBER_STATES[m.state] ?? m.state);
             say(state, [word || format.share(m.verifiedBytes, transfer.fileBytes), m.detail].filter(Boolean).join(": "));
-            const isBad = ["FAILED", "GONE"].includes(m.state) || hookFailed(m);
-            state.className = isBad ? "state bad" : "state";
-            progress.className = isBad ? "bad" : "";
+            state.className = isBad(m) ? "state bad" : "state";
+            progress.className = isBad(m) ? "bad" : "";
         });
     }
 }

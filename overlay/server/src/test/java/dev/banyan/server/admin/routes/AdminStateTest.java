@@ -58,6 +58,7 @@ class AdminStateTest {
                 .contains(
                         "\"name\":\"a\",\"address\":\"10.0.0.7:7350\"",
                         "\"labels\":{\"role\":\"web\"}",
+                        "\"role\":\"edge\"",
                         "\"rttMillis\":12.0,\"rttEstimated\":true");
     }
 }

@@ -7,6 +7,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
@@ -130,7 +131,8 @@ final class FakeBackend implements AdminBackend {
                     true,
                     0.25,
                     4,
-                    List.of(new TreeReport.Link("node-2", "CHILD", 0.4, 10, 20)))),
+                    List.of(new TreeReport.Link("node-2", "CHILD", 0.4, 10, 20)),
+                    "core")),
             List.of("node-5"),
             List.of());
     static final NodeStatus STATUS = new NodeStatus(
@@ -167,7 +169,9 @@ final class FakeBackend implements AdminBackend {
                     0.75,
                     new TreeMap<>(Map.of("node", 1_800_000_000L, "authority", 1_900_000_000L)),
                     new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L))),
-            new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null));
+            new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null),
+            "core",
+            new TreeMap<>(Map.of("core", 1, "edge", 3)));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -366,6 +370,11 @@ final class FakeBackend implements AdminBackend {
     @Override
     public Set<String> membersWithKnownLabels() {
         return groupMembers().stream().map(MemberInfo::name).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, NodeRole> roles() {
+        return Map.of("a", NodeRole.EDGE);
     }
 
     @Override

@@ -43,6 +43,8 @@ class StatusCommandTest extends AdminCommandTest {
             0);
 
     private List<NodeStatus.Slow> slow = List.of();
+    private String role = "core";
+    private int edges;
 
     private static final TopicStats TOPICS = new TopicStats(1, 3, 1, 2, 65_536, 1 << 27, 4, 5, 7, 8, 6, 9);
 
@@ -69,6 +71,22 @@ class StatusCommandTest extends AdminCommandTest {
                         "topics       1 publisher and 2 subscriptions here; 3 streams of 1 topic known, 65.5 kB of 134.2 MB memory used",
                         "             4 slow receivers demoted, 5 rejected by limits, 6 protocol errors",
                         "transfers    1 running, 2 retained for late joiners");
+    }
+
+    @Test
+    void anEdgeShowsItsRoleAndSeedsButNoControlAddress() {
+        role = "edge";
+        edges = 997;
+        Member self = new Member("node-1", "127.0.0.1:7361", "Edge", true, null);
+        answer(new Membership("JOINING", "no seed responds", List.of("10.0.0.7:7360"), List.of(self)), CHILD, TRAFFIC);
+
+        assertThat(run("status")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(recorded.out().lines())
+                .contains(
+                        "role         edge; the group has 2 core nodes and 997 edge nodes",
+                        "addresses    links 127.0.0.1:7361",
+                        "membership   JOINING: no seed responds",
+                        "             edge seeds: 10.0.0.7:7360");
     }
 
     @Test
@@ -174,7 +192,9 @@ class StatusCommandTest extends AdminCommandTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                role,
+                new TreeMap<>(Map.of("core", 2, "edge", edges)));
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);
         return json;

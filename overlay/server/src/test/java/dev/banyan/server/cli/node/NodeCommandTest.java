@@ -64,6 +64,15 @@ class NodeCommandTest {
     }
 
     @Test
+    void anEdgeSeedMakesTheNodeAnEdge() {
+        run("--config", "conf/a.conf", "--check", "--edge-seed", "a:7360", "--edge-seed", "[fd00::7]:7360");
+
+        assertThat(runner.calls)
+                .first()
+                .isEqualTo("load conf/a.conf [banyan.edge-seeds=[\"a:7360\",\"[fd00::7]:7360\"], banyan.role=edge]");
+    }
+
+    @Test
     void settingsOfTheCommandLineAreHandedOn() {
         run("--config", "conf/a.conf", "--check", "--set", "banyan.name=b", "--set", "banyan.light=on");
 

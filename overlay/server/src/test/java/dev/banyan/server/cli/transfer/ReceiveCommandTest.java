@@ -280,7 +280,10 @@ class ReceiveCommandTest {
     @Test
     void seedAndDirectoryAreRequired() {
         assertThat(recorded.run(command(), "g")).isEqualTo(ExitCode.USAGE);
-        assertThat(recorded.err()).contains("--into=DIR", "--seed=HOST:PORT");
+        assertThat(recorded.err()).contains("--into=DIR");
+        assertThat(recorded.run(command(), "g", "--into", directory().toString()))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(recorded.err()).contains("--seed=HOST:PORT", "--edge-seed=HOST:PORT");
     }
 
     private ReceiveCommand command() {

@@ -1,0 +1,78 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.TreeReport;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Navigates a {@link TreeReport}. If a parent and a child disagree, the child's report wins. Reports may contain cycles. */
+final class TreeShape {
+    private final Map<String, TreeReport.Node> nodes = new LinkedHashMap<>();
+    private final Map<String, List<String>> children = new HashMap<>();
+
+    TreeShape(TreeReport report) {
+        for (TreeReport.Node node : report.nodes()) {
+            nodes.put(node.name(), node);
+            if (node.parent() != null) {
+                children.computeIfAbsent(node.parent(), parent -> new ArrayList<>())
+                        .add(node.name());
+            }
+        }
+    }
+
+    Optional<TreeReport.Node> node(String name) {
+        return Optional.ofNullable(nodes.get(name));
+    }
+
+    List<String> roots() {
+        return nodes.values().stream()
+                .filter(node -> node.depth() == 0)
+                .map(TreeReport.Node::name)
+                .toList();
+    }
+
+    List<String> childrenOf(String parent) {
+        return children.getOrDefault(parent, List.of());
+    }
+
+    /** Returns these members, then their children, then their grandchildren, and so on. No member occurs twice. */
+    List<List<String>> levels(List<String> tops) {
+        List<List<String>> levels = new ArrayList<>();
+        Set<String> seen = new HashSet<>(tops);
+        List<String> level = tops;
+        while (!level.isEmpty()) {
+            levels.add(level);
+            List<String> next = new ArrayList<>();
+            level.forEach(parent -> next.addAll(childrenOf(parent)));
+            next.removeIf(child -> !seen.add(child));
+            level = next;
+        }
+        return levels;
+    }
+
+    /** Returns these members and their descendants down to {@code depth} levels below them. */
+    Set<String> below(List<String> tops, int depth) {
+        Set<String> members = new HashSet<>();
+        levels(tops).stream().limit(depth + 1L).forEach(members::addAll);
+        return members;
+    }
+
+    /** Returns the members from the topmost known ancestor down to this member. */
+    List<String> pathTo(String member) {
+        Set<String> upwards = new LinkedHashSet<>();
+        Optional<String> at = Optional.of(member);
+        while (at.isPresent() && upwards.add(at.get())) {
+            at = node(at.get()).map(TreeReport.Node::parent);
+        }
+        List<String> path = new ArrayList<>(upwards);
+        Collections.reverse(path);
+        return path;
+    }
+}
