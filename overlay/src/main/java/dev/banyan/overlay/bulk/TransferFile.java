@@ -58,6 +58,9 @@ final class TransferFile {
     private final DirectoryStore directories;
     private final FileOpener opener;
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
+    /** The copy serves other members only, and never gets a name. Set before the first use. */
+    private boolean unnamed;
+
     private @Nullable IncomingFile copy;
     private @Nullable StoreException failure;
     private boolean closed;
@@ -109,6 +112,13 @@ final class TransferFile {
             FileOpener opener,
             ByteBufAllocator allocator) {
         return new TransferFile(header, allocator, null, false, directory, cleaner, directories, opener);
+    }
+
+    /** A copy that this node keeps only to relay it; as {@link #copy}. */
+    static TransferFile unnamed(TransferHeader header, Path directory, FileOpener opener, ByteBufAllocator allocator) {
+        TransferFile file = copy(header, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, opener, allocator);
+        file.unnamed = true;
+        return file;
     }
 
     /** A copy that this node fetches from outside the group; as {@link #copy}. */
@@ -170,15 +180,23 @@ final class TransferFile {
         }
         if (copy == null) {
             try {
-                cleaner.sweep(directory);
-                admission.require();
-                copy = destination(directory).open(cleaner.areKept());
+                copy = create(directory);
             } catch (StoreException e) {
                 failure = e;
                 throw e;
             }
         }
         return copy;
+    }
+
+    private IncomingFile create(Path in) throws StoreException {
+        if (unnamed) {
+            return IncomingFile.unnamed(
+                    in, header.fileBytes(), header.kind().sendsChunks() ? header.bytesMin() : 0, opener);
+        }
+        cleaner.sweep(in);
+        admission.require();
+        return destination(in).open(cleaner.areKept());
     }
 
     /**
@@ -359,7 +377,9 @@ final class TransferFile {
         if (!header.kind().announcesLength()) {
             store.endsAt(header.fileBytes());
         }
-        store.finish(header.metadata(), naming, admission);
+        if (!unnamed) {
+            store.finish(header.metadata(), naming, admission);
+        }
     }
 
     /** What is there is wrong: nobody is to go on with it. */

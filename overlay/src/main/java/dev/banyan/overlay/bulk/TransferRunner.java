@@ -290,6 +290,19 @@ public final class TransferRunner {
         return runner;
     }
 
+    /**
+     * Relays a transfer of which this node is no recipient, from a file without a name.
+     *
+     * @param core of a member that does not know yet what it has of the file
+     * @param directory where the file takes space until the transfer ends; if it cannot, the node relays from memory
+     */
+    public static TransferRunner spool(Wiring wiring, TransferCore core, Path directory) {
+        TransferFile file = TransferFile.unnamed(core.header(), directory, wiring.opener(), wiring.allocator());
+        TransferRunner runner = new TransferRunner(wiring, core, file);
+        runner.execute(() -> runner.openCopy(Optional.empty()));
+        return runner;
+    }
+
     /** The header of the transfer. */
     public TransferHeader header() {
         return core.header();

@@ -114,7 +114,11 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         SplittableRandom random = new SplittableRandom(host.self().digest() * 31L + name.hashCode());
         this.core = new GroupCore(
                 host.member(),
-                new Attachment(host.member(), settings.attach(), random),
+                new Attachment(
+                        host.member(),
+                        settings.attach(),
+                        random,
+                        () -> host.links().counters().connectionsAccepted() > 0),
                 host.coreSettings(),
                 new GroupCore.Host(this, transfers, features.state(), live::host));
         this.wake = new Alarm(loop, host.nanoClock(), () -> tell(GroupCore::tick));

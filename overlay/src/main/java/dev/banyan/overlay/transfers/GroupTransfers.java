@@ -212,7 +212,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         TransferCore core = group.core().newTransfer(effect);
         if (effect.learntFrom().isEmpty()) {
             history.traces().sends(header);
-        } else {
+        } else if (!header.isRelayedOnlyBy(self)) {
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());

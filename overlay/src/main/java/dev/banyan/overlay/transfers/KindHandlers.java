@@ -39,7 +39,25 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             ReceiveStorage storage,
             Releases releases,
             FetchHandler fetches) {
-        return header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches));
+        return header.isRelayedOnlyBy(wiring.self())
+                ? new RelayHandler(wiring.settings().spool())
+                : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches));
+    }
+
+    /** For an extra relay: it stores nothing under a name, runs no hook, and does not list the transfer. */
+    private record RelayHandler(SpoolSettings spool) implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return start.core().header().bytesMin() > spool.bytesMax()
+                    ? TransferRunner.relay(start.parts(), start.core(), "it exceeds banyan.bulk.spool.limit")
+                    : TransferRunner.spool(
+                            start.parts(),
+                            start.core(),
+                            spool.directory().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"))));
+        }
+
+        @Override
+        public void record(boolean isSource) {}
     }
 
     @Override

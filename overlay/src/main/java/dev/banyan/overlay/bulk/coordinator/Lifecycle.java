@@ -166,13 +166,27 @@ final class Lifecycle {
     /** A client of this node wants fetched content: takes part from now on. */
     void take(TransferRecord transfer) {
         transfer.take();
+        startLate(transfer);
+        joined(transfer, List.of(neighbourhood.self));
+    }
+
+    /** The plan makes this node an extra relay. It caches fetched content like any recipient, since its own clients may want that later. */
+    void relay(TransferRecord transfer) {
+        if (transfer.header.isOpen()) {
+            take(transfer);
+        } else {
+            transfer.takesPart = true;
+            startLate(transfer);
+        }
+    }
+
+    private void startLate(TransferRecord transfer) {
         NodeId learntFrom = transfer.towardsSource().orElse(transfer.header.source());
         effects.accept(new CoordinatorEffect.Start(
                 transfer.header, Optional.of(learntFrom), Optional.empty(), transfer.trace));
         if (transfer.limit.bitsPerSecond() > 0) {
             effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), transfer.limit.bitsPerSecond()));
         }
-        joined(transfer, List.of(neighbourhood.self));
     }
 
     /** Members have asked for fetched content: the root is to know of those that are news. */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.plan.ExtraRelays;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -63,7 +64,7 @@ final class MemberTracker {
         return snapshot;
     }
 
-    /** Those of {@link #members} that are to get the file, and its source. */
+    /** Those of {@link #members} that are to get the file, its source, and the extra relays that they need. */
     @Nullable
     SortedMap<NodeId, RosterMember> recipientsOf(TransferRecord transfer) {
         SortedMap<NodeId, RosterMember> all = members();
@@ -72,6 +73,7 @@ final class MemberTracker {
         }
         NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
         recipients.keySet().removeIf(member -> !transfer.involves(member));
+        ExtraRelays.addTo(recipients, transfer.header.source(), all, transfer.plan);
         return recipients;
     }
 

@@ -23,16 +23,19 @@ final class Planning {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final MemberTracker roster;
+    private final Lifecycle lifecycle;
     private final Consumer<CoordinatorEffect> effects;
 
     Planning(
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
             MemberTracker roster,
+            Lifecycle lifecycle,
             Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.roster = roster;
+        this.lifecycle = lifecycle;
         this.effects = effects;
     }
 
@@ -183,9 +186,12 @@ final class Planning {
         }
     }
 
-    /** A peer cannot be reached: if it was to bring a stripe, somebody else is. */
+    /** A peer cannot be reached: if it was to bring a stripe, or to take one from this source, somebody else is. */
     void lost(TransferRecord transfer, NodeId peer) {
-        if (transfer.upstreams.contains(Optional.of(peer)) && transfer.lostUpstreams.add(peer)) {
+        boolean planned = transfer.isSource
+                ? transfer.plannedParents.containsKey(peer)
+                : transfer.upstreams.contains(Optional.of(peer));
+        if (planned && transfer.lostUpstreams.add(peer)) {
             aimAnew(transfer);
         }
     }
@@ -206,7 +212,7 @@ final class Planning {
 
     private void aimAnew(TransferRecord transfer) {
         StripePlan plan = transfer.plan;
-        if (plan == null || transfer.isSource) {
+        if (plan == null) {
             return;
         }
         List<Optional<NodeId>> before = transfer.upstreams;
@@ -220,6 +226,11 @@ final class Planning {
         transfer.plan = plan;
         transfer.planUntold.replaceAll((peer, first) -> 0);
         transfer.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
+        if (!transfer.takesPart
+                && !transfer.released
+                && plan.seatOf(neighbourhood.self).isPresent()) {
+            lifecycle.relay(transfer);
+        }
         aim(transfer, plan);
         if (!transfer.upstreams.isEmpty()) {
             effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), transfer.upstreams));
@@ -230,9 +241,23 @@ final class Planning {
     private void aim(TransferRecord transfer, StripePlan plan) {
         List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
         transfer.plannedParents.clear();
-        if (transfer.isSource || !transfer.takesPart) {
+        if (!transfer.takesPart) {
             return;
         }
+        if (!transfer.isSource) {
+            aimAtParents(transfer, plan);
+        } else if (!neighbourhood.self.isDialable()) {
+            plan.childrenOf(neighbourhood.self, transfer.lostUpstreams)
+                    .forEach(child -> transfer.plannedParents.put(child.node(), child.dataAddress()));
+        }
+        for (NodeId peer : before) {
+            if (transfer.forget(peer)) {
+                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
+            }
+        }
+    }
+
+    private void aimAtParents(TransferRecord transfer, StripePlan plan) {
         Optional<Integer> seat = plan.seatOf(neighbourhood.self);
         TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
         without.addAll(transfer.avoidedUpstreams);
@@ -256,16 +281,13 @@ final class Planning {
                             .orElse(true))
                     .ifPresent(backup -> dial(transfer, plan, backup));
         }
-        for (NodeId peer : before) {
-            if (transfer.forget(peer)) {
-                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
-            }
-        }
     }
 
     private static void dial(TransferRecord transfer, StripePlan plan, int seat) {
         StripePlan.Seat of = plan.seats().get(seat);
-        transfer.plannedParents.put(of.node(), of.dataAddress());
+        if (of.node().isDialable()) {
+            transfer.plannedParents.put(of.node(), of.dataAddress());
+        }
     }
 
     /** The child dials; of two that are each other's parents, in different stripes, the one that comes first. */

@@ -86,7 +86,7 @@ final class ResultReports {
     /** How far this node itself is. */
     void own(MemberState state) {
         own = state;
-        ownUnreported = true;
+        ownUnreported = !header.isRelayedOnlyBy(self);
         if (isSource && state instanceof MemberState.Failed failed) {
             sourceFailure = Optional.of(failed.reason());
             changed.run();

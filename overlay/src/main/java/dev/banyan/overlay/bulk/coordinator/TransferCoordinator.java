@@ -63,8 +63,8 @@ public final class TransferCoordinator {
         this.transfers = new KnownTransfers(neighbourhood, settings);
         this.roster = new MemberTracker(self, settings, transfers);
         this.access = new AccessReports(neighbourhood, transfers, roster);
-        this.planning = new Planning(neighbourhood, settings, roster, effects::add);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
+        this.planning = new Planning(neighbourhood, settings, roster, lifecycle, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
         this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
         this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, leases);
@@ -421,6 +421,14 @@ public final class TransferCoordinator {
     /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
     public Optional<TransferOutcome> outcome(TransferId id) {
         return transfers.outcome(id);
+    }
+
+    /** Whether the member has a seat in the current plan of the transfer. */
+    public boolean isPlanned(TransferId id, NodeId member) {
+        TransferRecord transfer = transfers.get(id);
+        return transfer != null
+                && transfer.plan != null
+                && transfer.plan.seatOf(member).isPresent();
     }
 
     /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */

@@ -20,15 +20,21 @@ final class TransferRecord {
 
     final TransferHeader header;
     final boolean isSource;
-    /** Whether this node is to have the file, or has it; else it passes on what is said of the transfer, and no more. */
+    /** Whether this node is to have the file, has it, or is an extra relay; else it passes on what is said of the transfer, and no more. */
     boolean takesPart;
+
+    /** Whether this node has evicted the fetched content; no plan makes it take that again. */
+    boolean released;
 
     final ResultReports results;
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     /** Tree neighbours that take part too. */
     private final TreeMap<NodeId, Partner> partners = new TreeMap<>();
-    /** Where the parents of this node's stripes, and their backups, accept links; only those that this node is to dial. */
+    /**
+     * Where the parents of this node's stripes, and their backups, accept links; only those that this node is to dial. At a
+     * source that cannot be dialled: its children.
+     */
     final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
     /** Who is to push each stripe to this node as things are: the parents of the plan, or backups. */
     List<Optional<NodeId>> upstreams = List.of();
@@ -131,6 +137,7 @@ final class TransferRecord {
     /** This node does not keep the fetched content any more, and passes on what is said of it from now on. */
     void release() {
         takesPart = false;
+        released = true;
         results.release();
         plannedParents.clear();
         redials.clear();
@@ -257,15 +264,24 @@ final class TransferRecord {
 
     /** Dials those that this node dials, if they are due; the address is empty for the parent in the group's tree. */
     void dial(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
-        boolean neighboursTake = !header.isOpen();
-        if (neighboursTake) {
-            partners.keySet().forEach(peer -> dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty())));
+        for (NodeId peer : partners.keySet()) {
+            if (isLinkedAsNeighbour(peer)) {
+                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty()));
+            }
         }
         plannedParents.forEach((peer, address) -> {
-            if (!neighboursTake || !partners.containsKey(peer)) {
+            if (!isLinkedAsNeighbour(peer)) {
                 dial(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
             }
         });
+    }
+
+    /** Whether this node and the peer have a link because they are tree neighbours, whatever the plan says. */
+    private boolean isLinkedAsNeighbour(NodeId peer) {
+        return !header.isOpen()
+                && partners.containsKey(peer)
+                && header.involves(peer)
+                && header.involves(neighbourhood.self);
     }
 
     private void dial(NodeId peer, long nowNanos, Runnable dialler) {
@@ -279,14 +295,14 @@ final class TransferRecord {
         }
     }
 
-    /** A node that has the whole file dials only a parent that may lack some of it. */
+    /** A node that has the whole file dials only a parent that may lack some of it, or the children of the source. */
     private boolean dials(NodeId peer) {
-        if (!takesPart || !(header.isOpen() || header.involves(peer))) {
+        if (!takesPart) {
             return false;
         }
         Partner partner = partners.get(peer);
-        if (partner == null || header.isOpen()) {
-            return plannedParents.containsKey(peer) && !results.hasFile();
+        if (partner == null || !isLinkedAsNeighbour(peer)) {
+            return plannedParents.containsKey(peer) && (isSource || !results.hasFile());
         }
         boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
         return partner.role == LinkRole.PARENT && !nothingToCarry;

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,24 @@ public final class IncomingFile implements ChunkFile {
         } catch (IOException e) {
             throw part.closing(StoreException.of("prepare", temporary, e));
         }
+    }
+
+    /**
+     * Creates a file without a name, which is never finished and takes no space once it is closed or the process ends.
+     *
+     * @param sizeBytes the most that it may have
+     * @param roomBytes room that there must be for it now
+     */
+    public static IncomingFile unnamed(Path directory, long sizeBytes, long roomBytes, FileOpener opener)
+            throws StoreException {
+        IncomingFile file = open(
+                directory, "banyan-relay", Digests.token(UUID.randomUUID().toString()), sizeBytes, roomBytes, opener);
+        try {
+            Files.delete(file.temporary);
+        } catch (IOException e) {
+            throw file.part.closing(StoreException.of("prepare", file.temporary, e));
+        }
+        return file;
     }
 
     /**

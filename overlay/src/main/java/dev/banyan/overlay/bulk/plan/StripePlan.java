@@ -120,42 +120,65 @@ public final class StripePlan {
      * For each stripe who is to push it to the seat while some members cannot be reached: its parent, or else its backup. The orphans of a
      * member stand in a line behind their grandparent, in the order of the seats, so that it sends the stripe once as before and each of them
      * once more; those that pass on nothing by the plan, and may not want to, are behind the others. Whom a seat gets comes before it in one
-     * order of the whole stripe, so members that know of different losses form no cycle.
+     * order of the whole stripe, so members that know of different losses form no cycle. A recipient that only dials out is nobody's parent, so it
+     * may turn to any relay, as a newcomer does.
      */
     public List<Optional<NodeId>> parentsOf(int seat, Set<NodeId> lost) {
         List<Optional<NodeId>> parents = parentsOf(seat);
         if (lost.isEmpty()) {
             return parents;
         }
+        NodeId node = seats.get(seat).node();
         List<Optional<NodeId>> reached = new ArrayList<>();
         for (int stripe = 0; stripe < parents.size(); stripe++) {
-            reached.add(
-                    parents.get(stripe).filter(lost::contains).isPresent()
-                            ? backup(seat, stripe, lost)
-                            : parents.get(stripe));
+            if (parents.get(stripe).filter(lost::contains).isEmpty()) {
+                reached.add(parents.get(stripe));
+            } else {
+                reached.add(
+                        node.isDialable()
+                                ? backup(seat, stripe, lost)
+                                : parentsOf(node, lost).get(stripe));
+            }
         }
         return reached;
     }
 
     /**
+     * The dialable members that take a stripe from that one: its children by the plan, lost or not, and those whose backup it is. A
+     * source that cannot be dialled dials these.
+     */
+    public List<Seat> childrenOf(NodeId parent, Set<NodeId> lost) {
+        int parentSeat = places.getOrDefault(parent, seats.size());
+        return IntStream.range(0, seats.size())
+                .filter(seat -> seats.get(seat).node().isDialable())
+                .filter(seat -> isParent(parentSeat, seat)
+                        || (!lost.isEmpty() && parentsOf(seat, lost).contains(Optional.of(parent))))
+                .mapToObj(seats::get)
+                .toList();
+    }
+
+    /**
      * For each stripe who is to push it to a member that has come since the plan: one that passes on anyway, but not the source, another for
-     * each newcomer; of a chain the last. Where nobody else passes on anything, any member that is to have the file.
+     * each newcomer; of a chain the last. Where nobody else passes on anything, any member that is to have the file, and the
+     * source if none of them can be dialled.
      *
      * @param lost members that cannot be reached: the next one takes the place of each, the others stay
      */
     public List<Optional<NodeId>> parentsOf(NodeId newcomer, Set<NodeId> lost) {
         List<NodeId> receivers = new ArrayList<>();
         List<NodeId> relays = new ArrayList<>();
+        List<NodeId> sources = new ArrayList<>();
         for (int seat = 0; seat < seats.size(); seat++) {
-            boolean source = seats.get(seat).parents().contains(NO_PARENT);
-            if (!source) {
-                receivers.add(seats.get(seat).node());
+            if (!seats.get(seat).node().isDialable()) {
+                continue;
             }
+            boolean source = seats.get(seat).parents().contains(NO_PARENT);
+            (source ? sources : receivers).add(seats.get(seat).node());
             if (!source && relaying.get(seat) != isChain()) {
                 relays.add(seats.get(seat).node());
             }
         }
-        List<NodeId> able = relays.isEmpty() ? receivers : relays;
+        List<NodeId> able = !relays.isEmpty() ? relays : receivers.isEmpty() ? sources : receivers;
         List<Optional<NodeId>> parents = new ArrayList<>();
         for (int stripe = 0; stripe < stripeCount(); stripe++) {
             int first = newcomer.name().hashCode() + stripe;

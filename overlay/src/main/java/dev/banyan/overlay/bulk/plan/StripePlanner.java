@@ -62,6 +62,7 @@ public final class StripePlanner {
     private StripeRelays relays;
     private final StripeChain chain;
     private final WeakMembers weakMembers;
+    private final OutboundSeats outbound;
     /** Set while stripes have more than one interior member. */
     private @Nullable Forest forest;
 
@@ -80,6 +81,7 @@ public final class StripePlanner {
     public StripePlanner(TransferHeader header, int chainReceiversMax) {
         this.header = header;
         this.weakMembers = new WeakMembers(header.source());
+        this.outbound = new OutboundSeats(header.source());
         this.chain = new StripeChain(header, chainReceiversMax);
         this.stripes = header.stripes();
         this.relays = new StripeRelays(header.source(), stripes);
@@ -133,9 +135,20 @@ public final class StripePlanner {
         if (!roster.containsKey(header.source())) {
             return false;
         }
-        boolean spoilt = isSpoilt(planned, roster);
+        boolean spoilt = isSpoilt(planned, roster) || isCutOff(planned, roster);
         onlyForRates = !spoilt;
-        return spoilt || weakMembers.areOthers(roster) || becomesChain(planned, roster);
+        SortedMap<NodeId, RosterMember> others = outbound.others(roster);
+        return spoilt || weakMembers.areOthers(others) || becomesChain(planned, others);
+    }
+
+    /**
+     * Whether a source that only dials out has lost one of its children. The orphans cannot dial the
+     * source, and it does not notice the loss of a child that already had the whole file.
+     */
+    private boolean isCutOff(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        return !header.source().isDialable()
+                && planned.childrenOf(header.source(), Set.of()).stream()
+                        .anyMatch(child -> !roster.containsKey(child.node()));
     }
 
     /** The first file of a group begins by stripes, since no rates are known. A long one goes on as a chain once they are. */
@@ -170,9 +183,12 @@ public final class StripePlanner {
         if (roster.size() < 2 || !roster.containsKey(header.source())) {
             return Optional.empty();
         }
-        Set<NodeId> weak = weakMembers.choose(roster);
-        star = (latest == null || star) && isStarBest(roster);
-        StripePlan plan = new StripePlan(version, star ? relays.seats(roster, List.of()) : byMembers(roster, weak));
+        SortedMap<NodeId, RosterMember> others = outbound.others(roster);
+        Set<NodeId> weak = weakMembers.choose(others);
+        star = (latest == null || star) && header.source().isDialable() && isStarBest(others);
+        List<StripePlan.Seat> seats =
+                star || others.size() == 1 ? relays.seats(others, List.of()) : byMembers(others, weak);
+        StripePlan plan = new StripePlan(version, outbound.addTo(seats, roster, weak));
         plansForRates += latest != null && onlyForRates ? 1 : 0;
         latest = plan;
         return Optional.of(plan);

@@ -184,16 +184,27 @@ public final class TransferCore {
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
                     link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
-        } else if (state.links.size() >= state.settings.linkLimit()) {
+        } else if (linksLike(peer) >= state.settings.linkLimit()) {
             state.emit(new TransferEffect.CloseLink(
                     link,
                     TransferEffect.CloseCause.TOO_MANY_LINKS,
-                    "this node has reached its limit of " + state.links.size()
+                    "this node has reached its limit of " + state.settings.linkLimit()
                             + " links for the transfer (banyan.bulk.link-limit)"));
         } else {
             open(new BulkPeer(link, peer, role));
         }
         return update();
+    }
+
+    /** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
+    private long linksLike(NodeId peer) {
+        return state.links.values().stream()
+                .filter(link -> isOutboundRecipient(link.peer) == isOutboundRecipient(peer))
+                .count();
+    }
+
+    private boolean isOutboundRecipient(NodeId peer) {
+        return !peer.isDialable() && !peer.equals(state.header.source());
     }
 
     private void open(BulkPeer link) {

@@ -258,6 +258,11 @@ public record TransferHeader(
         return isNamed || member.name().equals(source.name());
     }
 
+    /** Whether a member that takes part does so only as an extra relay: it is no recipient, and cannot become one. */
+    public boolean isRelayedOnlyBy(NodeId member) {
+        return !isOpen() && !involves(member);
+    }
+
     /** Whether chunks follow a plan of the root, which assigns stripes to trees and bypasses members that are not recipients. */
     public boolean isPlanned() {
         return stripes > 1 || !isForAll() || isOpen();

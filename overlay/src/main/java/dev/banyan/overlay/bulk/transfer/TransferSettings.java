@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param haveInterval how long news of verified chunks and of progress are gathered at most; positive
  * @param badChunkLimit wrong chunks after which a link is closed; 1..1000
  * @param pagesAhead digest pages the source makes ahead of what its receivers still take; 1..64
- * @param linkLimit most bulk links of one transfer; 8..4096
+ * @param linkLimit most bulk links of one transfer, and as many again to recipients that only dial out; 8..4096
  * @param endGameChunks most chunks lacking with which a late one is asked for from a second neighbour; 0..64, 0: never
  * @param planPatience how long a stripe waits for its plan, and then for the link that the plan wants; positive
  * @param comparePatience how long who may have the file already waits for digests to compare it with, before it takes chunks; not negative

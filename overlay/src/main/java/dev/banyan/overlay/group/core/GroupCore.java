@@ -170,7 +170,7 @@ public final class GroupCore {
             return Optional.of(LinkRole.CHILD);
         }
         if (!header.involves(peer)) {
-            return Optional.empty();
+            return directory.isPlanned(header.id(), peer) ? Optional.of(LinkRole.CHILD) : Optional.empty();
         }
         TreeLink link = links.to(peer);
         if (link != null && link.open) {

@@ -1,0 +1,67 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses members that relay a transfer although they are not among its recipients. Recipients that only dial out need them if the source
+ * only dials out too, because the two cannot connect, and if they are so many that the few other participants would send a copy to each.
+ */
+public final class ExtraRelays {
+    private static final int RECIPIENTS_PER_RELAY = 16;
+
+    private ExtraRelays() {}
+
+    /**
+     * Adds the extra relays to the participants of a transfer: first those of the current plan, then the members that are the tree
+     * parents of the most recipients.
+     *
+     * @param participants the source and the recipients; modified
+     * @param roster all members of the group
+     * @param current the plan in force, or null
+     */
+    public static void addTo(
+            NavigableMap<NodeId, RosterMember> participants,
+            NodeId source,
+            SortedMap<NodeId, RosterMember> roster,
+            @Nullable StripePlan current) {
+        TreeMap<NodeId, Integer> parents = new TreeMap<>();
+        int outbound = 0;
+        int relays = 0;
+        for (RosterMember member : participants.values()) {
+            if (member.id().equals(source)) {
+                continue;
+            }
+            relays += member.member().slots() > 0 ? 1 : 0;
+            if (!member.id().isDialable()) {
+                outbound++;
+                member.parent().ifPresent(parent -> parents.merge(parent, 1, Integer::sum));
+            }
+        }
+        int least = outbound > 0 && !source.isDialable() ? 1 : 0;
+        int missing = Math.max(least, outbound / RECIPIENTS_PER_RELAY) - relays;
+        if (missing <= 0) {
+            return;
+        }
+        LinkedHashSet<NodeId> candidates = new LinkedHashSet<>();
+        if (current != null) {
+            current.seats().forEach(seat -> candidates.add(seat.node()));
+        }
+        parents.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .forEach(parent -> candidates.add(parent.getKey()));
+        for (NodeId candidate : candidates) {
+            RosterMember member = roster.get(candidate);
+            boolean canRelay = member != null && member.member().slots() > 0;
+            if (missing > 0 && canRelay && participants.putIfAbsent(candidate, member) == null) {
+                missing--;
+            }
+        }
+    }
+}

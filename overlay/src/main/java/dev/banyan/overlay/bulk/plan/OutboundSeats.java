@@ -1,0 +1,141 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.overlay.bulk.plan.StripePlan.Seat;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Adds the recipients that only dial out to a plan of the other members. They relay nothing, and are spread evenly over the relays.
+ *
+ * <p>Every relay serves the same number of them with all stripes. That takes one link each, where possible to the parent in the group's
+ * tree. The remainder, fewer than there are relays, take each stripe from the least loaded relay: in a large group, a whole extra copy
+ * from one relay would halve the rate of everybody behind it.
+ */
+final class OutboundSeats {
+    private final NodeId source;
+    /** The relay of each recipient that took all stripes from one in the last plan. */
+    private SortedMap<NodeId, NodeId> previous = new TreeMap<>();
+
+    OutboundSeats(NodeId source) {
+        this.source = source;
+    }
+
+    private boolean isOutboundRecipient(NodeId node) {
+        return !node.isDialable() && !node.equals(source);
+    }
+
+    /** The source and the members that can be dialled; the roster itself if it has no others. */
+    SortedMap<NodeId, RosterMember> others(SortedMap<NodeId, RosterMember> roster) {
+        if (roster.keySet().stream().noneMatch(this::isOutboundRecipient)) {
+            return roster;
+        }
+        SortedMap<NodeId, RosterMember> others = new TreeMap<>(roster);
+        others.keySet().removeIf(this::isOutboundRecipient);
+        return others;
+    }
+
+    /**
+     * Returns the seats of the whole roster.
+     *
+     * @param planned the seats of the {@link #others}, which keep their indices
+     * @param weak members that relay only if nobody else can
+     */
+    List<Seat> addTo(List<Seat> planned, SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        if (planned.size() == roster.size()) {
+            return planned;
+        }
+        List<RosterMember> recipients = roster.values().stream()
+                .filter(member -> isOutboundRecipient(member.id()))
+                .toList();
+        int stripes = planned.get(0).parents().size();
+        SortedMap<NodeId, Integer> relays = relays(planned, roster, weak);
+        previous = assignWhole(recipients, relays.keySet());
+
+        int[] loads = new int[planned.size()];
+        planned.forEach(seat -> seat.parents().stream()
+                .filter(parent -> parent != StripePlan.NO_PARENT)
+                .forEach(parent -> loads[parent]++));
+        PriorityQueue<Integer> leastLoaded = new PriorityQueue<>(
+                Comparator.<Integer>comparingInt(seat -> loads[seat]).thenComparingInt(seat -> seat));
+        leastLoaded.addAll(relays.values());
+
+        List<Seat> seats = new ArrayList<>(planned);
+        for (RosterMember recipient : recipients) {
+            NodeId relay = previous.get(recipient.id());
+            seats.add(recipient.seat(
+                    relay == null
+                            ? byStripe(stripes, leastLoaded, loads)
+                            : Collections.nCopies(stripes, relays.getOrDefault(relay, StripePlan.NO_PARENT))));
+        }
+        return seats;
+    }
+
+    /** The seats that serve these recipients: the source only if there is no other, and none if it cannot be dialled either. */
+    private SortedMap<NodeId, Integer> relays(
+            List<Seat> planned, SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        SortedMap<NodeId, Integer> relays = new TreeMap<>();
+        SortedMap<NodeId, Integer> atSource = new TreeMap<>();
+        IntStream.range(0, planned.size()).forEach(seat -> {
+            NodeId node = planned.get(seat).node();
+            RosterMember member = roster.get(node);
+            if (node.equals(source)) {
+                atSource.put(node, seat);
+            } else if (member != null && member.member().slots() > 0) {
+                relays.put(node, seat);
+            }
+        });
+        if (!weak.containsAll(relays.keySet())) {
+            relays.keySet().removeAll(weak);
+        }
+        return relays.isEmpty() && source.isDialable() ? atSource : relays;
+    }
+
+    /** Gives each relay its share of the recipients: first those that it had, then its children in the group's tree, then any. */
+    private SortedMap<NodeId, NodeId> assignWhole(List<RosterMember> recipients, Set<NodeId> relays) {
+        SortedMap<NodeId, NodeId> assigned = new TreeMap<>();
+        int share = relays.isEmpty() ? 0 : recipients.size() / relays.size();
+        if (share == 0) {
+            return assigned;
+        }
+        TreeMap<NodeId, Integer> room = new TreeMap<>();
+        relays.forEach(relay -> room.put(relay, share));
+        recipients.forEach(m -> assign(m.id(), Optional.ofNullable(previous.get(m.id())), room, assigned));
+        recipients.forEach(m -> assign(m.id(), m.parent(), room, assigned));
+        recipients.forEach(m -> assign(m.id(), room.keySet().stream().findFirst(), room, assigned));
+        return assigned;
+    }
+
+    private static void assign(
+            NodeId recipient,
+            Optional<NodeId> relay,
+            SortedMap<NodeId, Integer> room,
+            SortedMap<NodeId, NodeId> assigned) {
+        if (relay.isPresent()
+                && room.containsKey(relay.get())
+                && assigned.putIfAbsent(recipient, relay.get()) == null) {
+            room.computeIfPresent(relay.get(), (node, free) -> free > 1 ? free - 1 : null);
+        }
+    }
+
+    private static List<Integer> byStripe(int stripes, PriorityQueue<Integer> leastLoaded, int[] loads) {
+        List<Integer> parents = new ArrayList<>();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            Integer relay = leastLoaded.poll();
+            parents.add(relay == null ? StripePlan.NO_PARENT : relay);
+            if (relay != null) {
+                loads[relay]++;
+                leastLoaded.add(relay);
+            }
+        }
+        return parents;
+    }
+}
