@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             RelayBenchCommand.class,
             FanoutBenchCommand.class,
             NodeBenchCommand.class,
+            FleetBenchCommand.class,
             RepairBenchCommand.class,
             OverloadBenchCommand.class
         })

@@ -88,6 +88,11 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
     /** @throws CommandFailedException if what was found is a failure of the command */
     void judge(R report) {}
 
+    /** Returns the command as the user typed it. */
+    final String commandLine() {
+        return "banyan " + String.join(" ", spec.commandLine().getParseResult().originalArgs());
+    }
+
     static Duration seconds(double seconds) {
         return Duration.ofMillis(Math.round(seconds * MILLIS));
     }

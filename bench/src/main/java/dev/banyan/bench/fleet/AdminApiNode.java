@@ -1,0 +1,161 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.live.Loopback;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.PublishReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TopicLine;
+import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.server.admin.json.ValueLine;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.LineStream;
+import dev.banyan.server.cli.client.NodeAddress;
+import dev.banyan.tree.config.BitRate;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A {@code banyan node} process, used through the client that the commands use. */
+final class AdminApiNode implements FleetNode {
+    private final Path config;
+    private final long pid;
+    private int socketsPeak;
+    private String transfer = "";
+
+    AdminApiNode(Path config, long pid) {
+        this.config = config;
+        this.pid = pid;
+    }
+
+    /** Returns a new client, because the node writes its address and token only once it has started. */
+    private AdminClient client() {
+        return new AdminClient(NodeAddress.find(config, List.of()));
+    }
+
+    @Override
+    public CompletableFuture<Position> position() {
+        try {
+            NodeStatus.Place place = client().status().place();
+            return CompletableFuture.completedFuture(new Position(
+                    place.attached(), Objects.requireNonNullElse(place.root(), ""), place.subtreeMembers(), null));
+        } catch (CommandFailedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Counts all sockets of the process. The peak is that of the calls to this method. */
+    @Override
+    public Sockets sockets() {
+        int open = ProcessUsage.sockets(pid).orElse(0);
+        socketsPeak = Math.max(socketsPeak, open);
+        return new Sockets(open, socketsPeak);
+    }
+
+    @Override
+    public Members members() {
+        List<MemberLine> members = client().members();
+        return new Members(members.stream().map(MemberLine::name).toList(), (int)
+                members.stream().filter(member -> member.rttMillis() != null).count());
+    }
+
+    @Override
+    public List<String> names() {
+        return members().names();
+    }
+
+    @Override
+    public List<String> survey() {
+        return client().tree().nodes().stream().map(TreeReport.Node::name).toList();
+    }
+
+    @Override
+    public void send(Path file, long limitBitsPerSecond) {
+        transfer = client().transfers()
+                .send(file, Optional.empty(), SendOptions.defaults().withLimit(limitBitsPerSecond))
+                .id();
+    }
+
+    @Override
+    public void unlimit() {
+        client().transfers().limit(transfer, new BitRate(0));
+    }
+
+    @Override
+    public Sending sending() {
+        SendReport report = client().transfers().progress(transfer);
+        Map<String, String> missing = new TreeMap<>();
+        report.missing().forEach(member -> missing.put(member.member(), member.outcome() + " " + member.detail()));
+        return new Sending(report.done(), report.verified(), report.verifiedBytes(), report.bytesSent(), missing);
+    }
+
+    @Override
+    public CompletableFuture<?> subscribe(MessageCheck check) {
+        LineStream lines = client().topics().subscribe(CHANNEL, "latest", "demote");
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        Loopback.daemon("subscriber", () -> {
+            try {
+                lines.forEach(line -> {
+                    TopicLine parsed = Json.read(line, TopicLine.class);
+                    switch (parsed.type()) {
+                        case TopicLine.READY -> ready.complete(true);
+                        case TopicLine.MESSAGE -> check.received(String.valueOf(parsed.value()));
+                        case TopicLine.ENDED -> {}
+                        default -> check.violated("received " + line);
+                    }
+                    return check.count() < MessageCheck.MESSAGES;
+                });
+            } catch (CommandFailedException e) {
+                check.violated(String.valueOf(e.getMessage()));
+                ready.completeExceptionally(e);
+            }
+        });
+        return ready;
+    }
+
+    @Override
+    public Acknowledged publish(int subscribers, Duration timeout) {
+        AtomicReference<PublishReport.OfMessage> receipt = new AtomicReference<>();
+        client().topics()
+                .publish(
+                        CHANNEL,
+                        sink -> {
+                            for (int number = 1; number <= MessageCheck.MESSAGES; number++) {
+                                sink.accept(MessageCheck.message(number).getBytes(StandardCharsets.UTF_8));
+                            }
+                        },
+                        "all",
+                        List.of(),
+                        Optional.empty(),
+                        receipt::set);
+        PublishReport.OfMessage last = Objects.requireNonNull(receipt.get(), "the publisher got no receipt");
+        return new Acknowledged(
+                last.number(),
+                last.members(),
+                last.departed().stream().map(PublishReport.Departed::member).toList());
+    }
+
+    @Override
+    public void put(String value) {
+        client().state().put(CHANNEL, value);
+    }
+
+    @Override
+    public String valueOf(String member) {
+        return client().state().values(CHANNEL).stream()
+                .filter(line -> member.equals(line.member()))
+                .map(ValueLine::shown)
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,117 @@
+package dev.banyan.bench.fleet;
+
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.server.cli.text.Format;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The resources of a machine, or those that a run needs.
+ *
+ * @param openFiles per process
+ */
+record Capacity(long memoryBytes, long diskBytes, long openFiles) {
+    private static final long MIB = 1 << 20;
+    /** Classes, compiled code and stacks. */
+    private static final long JVM_BYTES = 200 * MIB;
+
+    private static final long NODE_BYTES = 4 * MIB;
+    /** The default of {@code banyan.bulk.hot-bytes}: the most of a file that a node caches. */
+    private static final long CACHE_BYTES = 32 * MIB;
+
+    private static final long DISK_MARGIN_BYTES = 256 * MIB;
+    private static final int JVM_FILES = 300;
+    /** Tree, bulk and mail links during a transfer, and the node's files. */
+    private static final int NODE_FILES = 60;
+    /** The sockets of an Artery association. */
+    private static final int CORE_PEER_FILES = 4;
+    /** The pipes of a child process, and a connection to it. */
+    private static final int CHILD_FILES = 4;
+
+    private static final String AVAILABLE = "MemAvailable:";
+
+    /** Estimates what a run needs. */
+    static Capacity neededBy(FleetOptions options, Layout layout) {
+        FleetOptions.Nodes nodes = options.nodes();
+        long files = Stream.of(Phase.FILE, Phase.KILL, Phase.CORE)
+                .filter(options.phases()::contains)
+                .count();
+        long largest =
+                layout.jvms().stream().mapToInt(jvm -> jvm.nodes().size()).max().orElseThrow();
+        long filesPerNode = NODE_FILES + (nodes.edges() ? 0L : (long) CORE_PEER_FILES * nodes.count());
+        return new Capacity(
+                layout.jvms().size() * JVM_BYTES + nodes.count() * nodeBytes(files == 0 ? 0 : options.fileBytes()),
+                files * nodes.count() * options.fileBytes() + DISK_MARGIN_BYTES,
+                JVM_FILES
+                        + Math.max(
+                                largest * filesPerNode,
+                                (long) CHILD_FILES * layout.jvms().size()));
+    }
+
+    private static long nodeBytes(long fileBytes) {
+        return NODE_BYTES + Math.min(fileBytes, CACHE_BYTES);
+    }
+
+    /** Returns the heap sizes of a JVM that several nodes share. The maximum also limits its direct memory. */
+    static List<String> heapOptions(int nodes, long fileBytes) {
+        // Each enlargement of the heap takes a full collection, which pauses all nodes of the JVM.
+        long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
+        long maxBytes = 2 * (JVM_BYTES + nodes * nodeBytes(fileBytes));
+        return List.of("-Xms" + initialBytes / MIB + "m", "-Xmx" + maxBytes / MIB + "m");
+    }
+
+    /**
+     * Returns what this machine has free.
+     *
+     * @throws BenchException if the directory cannot be used
+     */
+    static Capacity available(Path directory) {
+        OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        try {
+            return new Capacity(
+                    Math.min(system.getTotalMemorySize(), availableMemoryBytes()),
+                    Files.getFileStore(directory).getUsableSpace(),
+                    system instanceof UnixOperatingSystemMXBean unix
+                            ? unix.getMaxFileDescriptorCount()
+                            : Long.MAX_VALUE);
+        } catch (IOException e) {
+            throw new BenchException(
+                    "cannot use the directory " + directory + " (" + e + "); specify another with --dir", e);
+        }
+    }
+
+    private static long availableMemoryBytes() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/meminfo"))) {
+            return lines.filter(line -> line.startsWith(AVAILABLE))
+                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE);
+        } catch (IOException e) {
+            return Long.MAX_VALUE; // not Linux: only the total is known
+        }
+    }
+
+    /** @throws BenchException if these needs exceed what is available */
+    void requireWithin(Capacity available) {
+        if (memoryBytes > available.memoryBytes) {
+            throw new BenchException("the fleet needs about " + Format.bytes(memoryBytes) + " of memory, but only "
+                    + Format.bytes(available.memoryBytes)
+                    + " is available; use fewer --nodes, more --nodes-per-jvm or a smaller --size");
+        }
+        if (diskBytes > available.diskBytes) {
+            throw new BenchException("the fleet needs " + Format.bytes(diskBytes) + " of disk space, but only "
+                    + Format.bytes(available.diskBytes)
+                    + " is free; use another --dir, fewer --nodes or a smaller --size");
+        }
+        if (openFiles > available.openFiles) {
+            throw new BenchException("a JVM of the fleet needs about " + openFiles + " open files, but the limit is "
+                    + available.openFiles + "; raise it with 'ulimit -n', or use fewer --nodes-per-jvm");
+        }
+    }
+}

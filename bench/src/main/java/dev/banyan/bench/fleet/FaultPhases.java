@@ -1,0 +1,105 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.distribute.HostNetwork;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.server.cli.text.Format;
+import java.util.List;
+import java.util.Optional;
+
+/** The phases with faults. Each ends with the whole fleet in one tree, or throws a {@link BenchException}. */
+final class FaultPhases {
+    /** The transfer that the kill interrupts is limited to take this long, and is unlimited afterwards. */
+    private static final int THROTTLED_SECONDS = 60;
+    /** The kill comes when the recipients have verified this part of all bytes. */
+    private static final double UNDER_WAY = 0.05;
+
+    private final Fleet fleet;
+    private final Layout layout;
+    private final FleetOptions options;
+    private final RunDirectory directory;
+
+    FaultPhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
+        this.fleet = fleet;
+        this.layout = fleet.layout();
+        this.options = options;
+        this.directory = directory;
+    }
+
+    void kill(Findings findings) {
+        List<Layout.Jvm> victims = layout.of(Layout.Kind.QUARTER);
+        String root = layout.preferredRoot();
+        FileDelivery delivery = new FileDelivery(
+                fleet, directory, Phase.KILL, options.fileBytes(), Byte.SIZE * options.fileBytes() / THROTTLED_SECONDS);
+        double allBytes = (double) options.fileBytes() * fleet.recipients().size();
+        fleet.await("the transfer to be under way", snapshot -> {
+            double done = findings.measured("doneAtKill", delivery.sending().verifiedBytes() / allBytes);
+            if (done < UNDER_WAY) {
+                return Optional.of(Format.percent(done) + " verified");
+            }
+            String actual = snapshot.position(layout.source()).root();
+            return actual.equals(root) ? Optional.empty() : Optional.of("the root is '" + actual + "', not " + root);
+        });
+        fleet.kill(victims);
+        double killedAt = fleet.now();
+        if (findings.counted("unfinishedAtKill", delivery.lacking().size()) == 0) {
+            throw new BenchException("the transfer had ended before the kill; use a larger --size");
+        }
+        findings.state(
+                "killed " + findings.counted("killed", Layout.nodesOf(victims).size()) + " nodes, including the root "
+                        + root + ", while " + delivery.lacking().size() + " survivors lacked the file");
+        fleet.askSource(Order.Kind.UNLIMIT, "", 0);
+        findings.state("all survivors had the file "
+                + findings.seconds("finishSeconds", delivery.awaitCopies() - killedAt) + " after the kill");
+        findings.state("one tree of the survivors at most "
+                + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt) + " after the kill");
+        delivery.verify(findings, true);
+        findings.state("the killed nodes rejoined " + findings.seconds("rejoinSeconds", rejoin(victims))
+                + " after their launch");
+    }
+
+    void core(Findings findings) {
+        List<Layout.Jvm> core = layout.of(Layout.Kind.SEEDS);
+        fleet.kill(core);
+        double killedAt = fleet.now();
+        findings.state("one tree " + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt)
+                + " after all core nodes were killed");
+        new FileDelivery(fleet, directory, Phase.CORE, options.fileBytes(), 0).verify(findings, false);
+        List<Layout.Jvm> edges = layout.of(Layout.Kind.QUARTER).subList(0, 1);
+        fleet.kill(edges);
+        findings.state(Format.count(
+                        findings.counted("restarted", Layout.nodesOf(edges).size()), "edge node", "edge nodes")
+                + " restarted and rejoined without a core node in " + findings.seconds("rejoinSeconds", rejoin(edges)));
+        findings.state("the core nodes rejoined " + findings.seconds("coreRejoinSeconds", rejoin(core))
+                + " after their launch");
+    }
+
+    /** Starts JVMs again, and returns the seconds until all running nodes form one tree. */
+    private double rejoin(List<Layout.Jvm> jvms) {
+        double launchedAt = fleet.now();
+        fleet.start(jvms);
+        return fleet.awaitOneTree() - launchedAt;
+    }
+
+    void partition(HostNetwork network, Findings findings) {
+        List<String> first = Layout.nodesOf(layout.onSide(0));
+        List<String> second = Layout.nodesOf(layout.onSide(1));
+        network.disconnect(1);
+        double cutAt = fleet.now();
+        try {
+            double split = fleet.await(
+                    "one tree on each side",
+                    snapshot -> snapshot.lackOfOneTree(first).or(() -> snapshot.lackOfOneTree(second)));
+            findings.state("two trees of " + first.size() + " and " + second.size() + " nodes "
+                    + findings.seconds("splitSeconds", split - cutAt) + " after the cut");
+            fleet.rest("partitioned", options.times().partition().minusMillis(Math.round(1e3 * (split - cutAt))));
+        } finally {
+            network.reconnect(1);
+        }
+        double healedAt = fleet.now();
+        findings.state("one tree " + findings.seconds("healSeconds", fleet.awaitOneTree() - healedAt)
+                + " after a partition of " + findings.seconds("partitionSeconds", healedAt - cutAt) + " ended");
+        fleet.awaitMemberList();
+        findings.state(
+                "the source listed all members after " + findings.seconds("memberListSeconds", fleet.now() - healedAt));
+    }
+}

@@ -1,0 +1,197 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Summary;
+import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.live.node.ProcessWork;
+import dev.banyan.server.cli.text.Format;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The phases without faults. Each throws a {@link BenchException} if the fleet does not do what it should. */
+final class FeaturePhases {
+    private static final int SURVEYS_MAX = 3;
+    private static final Duration SURVEY_PAUSE = Duration.ofSeconds(5);
+
+    private final Fleet fleet;
+    private final FleetOptions options;
+    private final RunDirectory directory;
+
+    FeaturePhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
+        this.fleet = fleet;
+        this.options = options;
+        this.directory = directory;
+    }
+
+    /** Starts all JVMs at once, and waits for one tree. */
+    void tree(Findings findings) {
+        double launchedAt = fleet.now();
+        double cpuBefore = fleet.cpuSeconds();
+        fleet.start(fleet.layout().jvms());
+        String tree = findings.seconds("treeSeconds", fleet.awaitOneTree() - launchedAt);
+        findings.state("one tree of " + fleet.nodes().size() + " nodes " + tree + " after the launch, with the root "
+                + fleet.latest().position(fleet.layout().source()).root() + "; "
+                + findings.seconds("cpuSeconds", fleet.cpuSeconds() - cpuBefore) + " of CPU time");
+        fleet.awaitMemberList();
+        findings.state("the source listed all members after "
+                + findings.seconds("memberListSeconds", fleet.now() - launchedAt));
+    }
+
+    void members(Findings findings) {
+        List<String> nodes = fleet.nodes();
+        double start = fleet.now();
+        FleetNode.Members members = fleet.askSource(Order.Kind.MEMBERS, FleetNode.Members.class);
+        findings.state(findings.counted("listed", members.names().size()) + " members listed in "
+                + findings.seconds("membersSeconds", fleet.now() - start) + ", "
+                + findings.counted("roundTrips", members.roundTrips()) + " with a round-trip time");
+        String difference = Snapshot.difference(nodes, members.names());
+        if (!difference.isEmpty()) {
+            throw new BenchException("the member list is wrong" + difference);
+        }
+        start = fleet.now();
+        List<String> surveyed =
+                fleet.askSource(Order.Kind.SURVEY, Fleet.Names.class).names();
+        findings.state(findings.counted("surveyed", surveyed.size()) + " members surveyed in "
+                + findings.seconds("surveySeconds", fleet.now() - start));
+        // A survey has a deadline, and may name the members that missed it as silent.
+        if (findings.counted("silent", Snapshot.without(nodes, surveyed).size()) > 0) {
+            repeatSurvey(nodes, findings);
+        }
+    }
+
+    private void repeatSurvey(List<String> nodes, Findings findings) {
+        for (int attempt = 2; ; attempt++) {
+            fleet.rest("waiting to repeat the survey", SURVEY_PAUSE);
+            String difference = Snapshot.difference(
+                    nodes, fleet.askSource(Order.Kind.SURVEY, Fleet.Names.class).names());
+            if (difference.isEmpty()) {
+                findings.state("survey " + findings.counted("surveys", attempt) + " was the first that reached all");
+                return;
+            }
+            if (attempt == SURVEYS_MAX) {
+                throw new BenchException("none of " + SURVEYS_MAX + " surveys reached all members" + difference);
+            }
+        }
+    }
+
+    void file(Findings findings) {
+        new FileDelivery(fleet, directory, Phase.FILE, options.fileBytes(), 0).verify(findings, false);
+    }
+
+    void topic(Findings findings) {
+        List<String> subscribers = fleet.recipients();
+        fleet.askAll(Order.Kind.SUBSCRIBE);
+        double start = fleet.now();
+        FleetNode.Acknowledged receipt;
+        try {
+            receipt =
+                    Wire.as(fleet.askSource(Order.Kind.PUBLISH, "", subscribers.size()), FleetNode.Acknowledged.class);
+        } catch (BenchException e) {
+            throw new BenchException(
+                    e.getMessage() + "; "
+                            + lackOfMessages(fleet.sample(), subscribers).orElse("all have all messages"),
+                    e);
+        }
+        findings.state("receipt of message " + receipt.number() + " from "
+                + findings.counted("acknowledged", receipt.members()) + " members in "
+                + findings.seconds("receiptSeconds", fleet.now() - start));
+        double end = fleet.await("the messages", snapshot -> lackOfMessages(snapshot, subscribers));
+        findings.state(findings.counted("messages", MessageCheck.MESSAGES) + " messages in order at all "
+                + subscribers.size() + " subscribers in " + findings.seconds("topicSeconds", end - start));
+        if (receipt.number() != MessageCheck.MESSAGES
+                || receipt.members() != subscribers.size()
+                || !receipt.departed().isEmpty()) {
+            throw new BenchException(
+                    "the receipt does not cover all subscribers" + Snapshot.listed("departed", receipt.departed()));
+        }
+    }
+
+    /** @throws BenchException if a subscriber has lost, repeated or reordered a message */
+    static Optional<String> lackOfMessages(Snapshot snapshot, List<String> subscribers) {
+        List<String> behind = new ArrayList<>();
+        for (String subscriber : subscribers) {
+            NodeSample sample = snapshot.nodes().get(subscriber);
+            if (sample != null && !sample.violation().isEmpty()) {
+                throw new BenchException(subscriber + " " + sample.violation());
+            }
+            int count = sample == null ? 0 : sample.messages();
+            if (count < MessageCheck.MESSAGES) {
+                behind.add(subscriber + " (" + count + ")");
+            }
+        }
+        return behind.isEmpty()
+                ? Optional.empty()
+                : Optional.of((subscribers.size() - behind.size()) + " of " + subscribers.size() + " have all"
+                        + Snapshot.listed("behind", behind));
+    }
+
+    void state(Findings findings) {
+        replicate("first");
+        findings.state("a changed value at all " + fleet.nodes().size() + " nodes in "
+                + findings.seconds("stateSeconds", replicate("second")));
+    }
+
+    /** Writes a value at the source, and returns the seconds until all nodes have it. */
+    private double replicate(String value) {
+        List<String> nodes = fleet.nodes();
+        double start = fleet.now();
+        fleet.askSource(Order.Kind.PUT, value, 0);
+        double end = fleet.await("the " + value + " value", snapshot -> {
+            List<String> current = fleet.askAll(Order.Kind.VALUES).stream()
+                    .flatMap(values -> values.properties().stream())
+                    .filter(entry -> entry.getValue().asText().equals(value))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            List<String> stale = Snapshot.without(nodes, current);
+            return stale.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                            current.size() + " of " + nodes.size() + " have it" + Snapshot.listed("missing", stale));
+        });
+        return end - start;
+    }
+
+    void idle(Findings findings) {
+        fleet.rest("settling", options.times().settle());
+        double cpuBefore = fleet.cpuSeconds();
+        double start = fleet.now();
+        fleet.rest("measuring", options.times().idle());
+        double cores = findings.measured("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
+        int nodes = fleet.nodes().size();
+        findings.state(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
+                + " % of a core per node");
+        sum(ProcessWork::residentBytes)
+                .ifPresent(bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes))
+                        + " resident, " + Format.bytes(bytes / nodes) + " per node"));
+        sockets(findings);
+        fleet.awaitOneTree();
+    }
+
+    private void sockets(Findings findings) {
+        Collection<NodeSample> samples = fleet.sample().nodes().values();
+        Summary open = Summary.of(
+                samples.stream().map(sample -> (double) sample.sockets().open()).toList());
+        long total = findings.counted(
+                "sockets",
+                samples.stream().mapToLong(sample -> sample.sockets().open()).sum());
+        findings.state(
+                "sockets per node: median " + Format.decimal(findings.measured("socketsMedian", open.median()), 1)
+                        + ", maximum " + findings.counted("socketsMax", (long) open.max()) + "; " + total + " in total"
+                        + sum(ProcessUsage::sockets)
+                                .map(all -> ", and " + findings.counted("processSockets", all) + " according to /proc")
+                                .orElse(""));
+    }
+
+    /** Sums a figure over all JVMs; empty if the system does not provide it. */
+    private Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
+        return fleet.pids().stream()
+                .flatMap(pid -> figure.apply(pid).stream())
+                .map(Number::longValue)
+                .reduce(Long::sum);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.distribute.RandomFile;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.server.cli.text.Format;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** One transfer from the source to the other running nodes. The benchmark verifies the copies on disk itself. */
+final class FileDelivery {
+    private final Fleet fleet;
+    private final RunDirectory directory;
+    private final long bytes;
+    private final Path original;
+    private final double startedAt;
+    private double arrivedAt = Double.POSITIVE_INFINITY;
+
+    /**
+     * Writes a file whose name and content are those of the phase, and starts to send it.
+     *
+     * @param limitBitsPerSecond 0 for no limit
+     */
+    FileDelivery(Fleet fleet, RunDirectory directory, Phase phase, long bytes, long limitBitsPerSecond) {
+        this.fleet = fleet;
+        this.directory = directory;
+        this.bytes = bytes;
+        original = directory.directory("sent").resolve(phase + ".bin");
+        RandomFile.write(original, bytes, phase.toString().hashCode());
+        startedAt = fleet.now();
+        fleet.askSource(Order.Kind.SEND, original.toString(), limitBitsPerSecond);
+    }
+
+    FleetNode.Sending sending() {
+        return fleet.askSource(Order.Kind.SENDING, FleetNode.Sending.class);
+    }
+
+    /** Returns the running recipients that lack the file. A node gives a file its name only once it is verified. */
+    List<String> lacking() {
+        return fleet.recipients().stream()
+                .filter(node -> !Files.exists(copyAt(node)))
+                .toList();
+    }
+
+    /** Waits until all running recipients have the file, and returns the time at which that was first seen. */
+    double awaitCopies() {
+        int recipients = fleet.recipients().size();
+        double seenAt = fleet.await("the file", snapshot -> {
+            List<String> lacking = lacking();
+            return lacking.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of((recipients - lacking.size()) + " of " + recipients + " have it"
+                            + Snapshot.listed("missing", lacking));
+        });
+        arrivedAt = Math.min(arrivedAt, seenAt);
+        return arrivedAt;
+    }
+
+    /**
+     * Waits for the copies and for the source's result, and checks both.
+     *
+     * @param afterFault whether the source may have given up on recipients that were detached for a while
+     * @throws BenchException if a copy differs from the original, or the source's result is wrong
+     */
+    void verify(Findings findings, boolean afterFault) {
+        List<String> recipients = fleet.recipients();
+        String seconds = findings.seconds("fileSeconds", awaitCopies() - startedAt);
+        fleet.await("the result at the source", snapshot -> {
+            FleetNode.Sending sending = sending();
+            return sending.done()
+                    ? Optional.empty()
+                    : Optional.of(sending.verified() + " of " + recipients.size() + " reported");
+        });
+        FleetNode.Sending result = sending();
+        requireIdentical(original, recipients.stream().map(this::copyAt).toList());
+        findings.state(Format.bytes(bytes) + " verified at all " + findings.counted("recipients", recipients.size())
+                + " recipients in " + seconds + "; the source sent "
+                + Format.decimal(findings.measured("sourceCopies", (double) result.bytesSent() / bytes), 2)
+                + " copies");
+        List<String> givenUp = recipients.stream()
+                .filter(result.missing()::containsKey)
+                .map(node -> node + " (" + result.missing().get(node) + ")")
+                .toList();
+        if (findings.counted("reportedMissing", givenUp.size()) > 0 || result.verified() < recipients.size()) {
+            String difference = "the source reported " + result.verified() + " as verified"
+                    + Snapshot.listed("reported missing", givenUp);
+            if (!afterFault) {
+                throw new BenchException("all recipients have the file, but " + difference);
+            }
+            findings.state(difference);
+        }
+    }
+
+    /** @throws BenchException if a copy differs from the original */
+    static void requireIdentical(Path original, List<Path> copies) {
+        for (Path copy : copies) {
+            try {
+                long offset = Files.mismatch(original, copy);
+                if (offset >= 0) {
+                    throw new BenchException(copy + " differs from the original at byte " + offset);
+                }
+            } catch (IOException e) {
+                throw new BenchException("cannot compare " + copy + " with the original: " + e, e);
+            }
+        }
+    }
+
+    private Path copyAt(String node) {
+        return directory.receivedBy(node).resolve(original.getFileName());
+    }
+}

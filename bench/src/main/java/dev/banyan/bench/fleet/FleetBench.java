@@ -1,0 +1,148 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.distribute.HostNetwork;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.Watcher;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Runs the phases of {@code bench fleet}. A failed phase does not end the run unless the fleet stays broken. */
+public final class FleetBench {
+    private final FleetOptions options;
+    private final Watcher watcher;
+    private final Layout layout;
+    private final List<FleetReport.Result> results = new ArrayList<>();
+    /** The selected phases that cannot run, with the reasons. */
+    private final Map<Phase, String> skipped = new HashMap<>();
+
+    /** Creates a benchmark that can run once. */
+    public FleetBench(FleetOptions options, Watcher watcher) {
+        this.options = options;
+        this.watcher = watcher;
+        this.layout = Layout.of(options.nodes());
+    }
+
+    /**
+     * Runs the fleet, and ends all its processes.
+     *
+     * @throws BenchException if the fleet cannot be set up; failures of phases are in the report
+     */
+    public FleetReport run() {
+        Capacity.neededBy(options, layout).requireWithin(Capacity.available(options.directory()));
+        if (!options.nodes().edges()) {
+            skipped.put(Phase.CORE, "there are no edge nodes");
+        }
+        Optional<HostNetwork> network = network();
+        try (RunDirectory directory = new RunDirectory(
+                        options.directory(),
+                        options.keep(),
+                        network.map(HostNetwork::namespaces).orElse(List.of()));
+                Processes processes = new Processes(options, layout, directory, network)) {
+            watcher.note(
+                    "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
+            Fleet fleet = new Fleet(layout, processes, options.times().timeout(), watcher, this::show);
+            options.phases().forEach(phase -> run(phase, fleet, directory, network));
+            return report(fleet, directory, network.isPresent());
+        } finally {
+            network.ifPresent(HostNetwork::close);
+        }
+    }
+
+    /** Nodes keep their addresses, so a fleet that is to be partitioned runs in the namespaces from the start. */
+    private Optional<HostNetwork> network() {
+        if (!options.phases().contains(Phase.PARTITION)) {
+            return Optional.empty();
+        }
+        if (options.nodes().standalone()) {
+            skipped.put(
+                    Phase.PARTITION,
+                    "the admin API of a standalone node is not reachable from outside its network namespace");
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new HostNetwork(2));
+        } catch (BenchException e) {
+            skipped.put(Phase.PARTITION, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void show(String what) {
+        watcher.doing(
+                results.size(),
+                options.phases().size(),
+                List.copyOf(options.phases()).get(results.size()) + ": " + what);
+    }
+
+    private void run(Phase phase, Fleet fleet, RunDirectory directory, Optional<HostNetwork> network) {
+        Findings findings = new Findings();
+        double startedAt = fleet.now();
+        FleetReport.Status status = FleetReport.Status.SKIPPED;
+        String reason = skipped.get(phase);
+        if (reason == null) {
+            boolean whole = false;
+            try {
+                show("starting");
+                if (phase != Phase.TREE) {
+                    // After a failed phase, JVMs may be missing.
+                    fleet.start(layout.jvms());
+                    fleet.awaitOneTree();
+                    whole = true;
+                }
+                steps(phase, fleet, directory, network).accept(findings);
+                status = FleetReport.Status.PASSED;
+            } catch (BenchException e) {
+                status = FleetReport.Status.FAILED;
+                reason = (whole || phase == Phase.TREE ? "" : "before the phase: ") + e.getMessage();
+                if (!whole) {
+                    options.phases().forEach(later -> skipped.putIfAbsent(later, "the fleet is not one tree"));
+                }
+            }
+        }
+        FleetReport.Result result = findings.result(phase, status, startedAt, reason);
+        results.add(result);
+        watcher.note(phase + " " + status + ": " + String.join("; ", result.lines()));
+    }
+
+    private Consumer<Findings> steps(Phase phase, Fleet fleet, RunDirectory directory, Optional<HostNetwork> network) {
+        FeaturePhases features = new FeaturePhases(fleet, options, directory);
+        FaultPhases faults = new FaultPhases(fleet, options, directory);
+        return switch (phase) {
+            case TREE -> features::tree;
+            case MEMBERS -> features::members;
+            case FILE -> features::file;
+            case TOPIC -> features::topic;
+            case STATE -> features::state;
+            case IDLE -> features::idle;
+            case KILL -> faults::kill;
+            case CORE -> faults::core;
+            case RESTART ->
+                findings -> {
+                    fleet.kill(layout.jvms());
+                    features.tree(findings);
+                };
+            case PARTITION -> findings -> faults.partition(network.orElseThrow(), findings);
+        };
+    }
+
+    private FleetReport report(Fleet fleet, RunDirectory directory, boolean namespaces) {
+        List<String> seeds = Layout.nodesOf(layout.of(Layout.Kind.SEEDS));
+        Timeline timeline = fleet.timeline();
+        return new FleetReport(
+                Machine.current(),
+                new FleetReport.Setup(options.nodes(), layout.jvms().size(), namespaces, options.fileBytes()),
+                List.copyOf(results),
+                timeline.socketPeak(Snapshot.without(Layout.nodesOf(layout.jvms()), seeds))
+                        .orElse(null),
+                timeline.socketPeak(seeds).orElse(null),
+                LogSummary.of(directory.directory("logs")),
+                options.keep() ? directory.root().toString() : null,
+                timeline.census(),
+                timeline.cpu());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.banyan.bench.fleet;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The assignment of nodes to JVMs. Faults kill whole JVMs, so the seeds and the quarter that is killed have JVMs of
+ * their own.
+ */
+record Layout(List<Jvm> jvms) {
+    /** The purpose of the nodes in a JVM. */
+    enum Kind {
+        SEEDS,
+        QUARTER,
+        REST
+    }
+
+    /**
+     * One JVM.
+     *
+     * @param side its network namespace, 0 or 1; the seeds are on side 0
+     */
+    record Jvm(String name, Kind kind, int side, List<String> nodes) {}
+
+    static Layout of(FleetOptions.Nodes nodes) {
+        List<String> seeds = names("core-", nodes.seeds());
+        List<String> others = names(nodes.edges() ? "edge-" : "node-", nodes.count() - nodes.seeds());
+        int quarter = FleetOptions.Nodes.quarterOf(nodes.count());
+        List<Jvm> jvms = new ArrayList<>();
+        add(jvms, Kind.SEEDS, seeds, nodes.perJvm());
+        add(jvms, Kind.QUARTER, others.subList(0, quarter), nodes.perJvm());
+        add(jvms, Kind.REST, others.subList(quarter, others.size()), nodes.perJvm());
+        return new Layout(List.copyOf(jvms));
+    }
+
+    private static List<String> names(String prefix, int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> prefix + number)
+                .toList();
+    }
+
+    /** Spreads nodes evenly over as few JVMs as possible. JVMs without seeds alternate between the sides. */
+    private static void add(List<Jvm> jvms, Kind kind, List<String> nodes, int perJvm) {
+        int count = (nodes.size() + perJvm - 1) / perJvm;
+        for (int i = 0; i < count; i++) {
+            List<String> share = nodes.subList(i * nodes.size() / count, (i + 1) * nodes.size() / count);
+            int side = kind == Kind.SEEDS || jvms.get(jvms.size() - 1).side() == 1 ? 0 : 1;
+            jvms.add(new Jvm(perJvm == 1 ? share.get(0) : "jvm-" + (jvms.size() + 1), kind, side, share));
+        }
+    }
+
+    List<Jvm> of(Kind kind) {
+        return jvms.stream().filter(jvm -> jvm.kind() == kind).toList();
+    }
+
+    List<Jvm> onSide(int side) {
+        return jvms.stream().filter(jvm -> jvm.side() == side).toList();
+    }
+
+    /** Returns the JVM of the {@link #source}. */
+    Jvm sourceJvm() {
+        return jvms.get(jvms.size() - 1);
+    }
+
+    /** Returns the node that sends, publishes and lists the members. Only the phase {@code restart} kills it. */
+    String source() {
+        return sourceJvm().nodes().get(sourceJvm().nodes().size() - 1);
+    }
+
+    /** Returns the node that is made the root, so that the root is killed with the quarter. */
+    String preferredRoot() {
+        return of(Kind.QUARTER).get(0).nodes().get(0);
+    }
+
+    static List<String> nodesOf(Collection<Jvm> jvms) {
+        return jvms.stream().flatMap(jvm -> jvm.nodes().stream()).toList();
+    }
+}

@@ -1,0 +1,103 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.distribute.HostNetwork;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.server.ca.CaDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+
+/** The settings of each node: its identity, addresses and directories. Everything else has its default value. */
+final class NodeConfigs {
+    private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(30);
+
+    private final Map<String, Map<String, Object>> byNode = new HashMap<>();
+
+    /**
+     * Chooses the ports, and issues the certificates.
+     *
+     * @param network the network that the JVMs run in; empty for the loopback interface
+     */
+    NodeConfigs(FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network) {
+        FleetOptions.Nodes nodes = options.nodes();
+        Queue<Integer> ports =
+                new ArrayDeque<>(Ports.free(nodes.count() + (nodes.edges() ? nodes.seeds() : nodes.count())));
+        List<String> controlSeeds = new ArrayList<>();
+        List<String> linkSeeds = new ArrayList<>();
+        // The seeds come first, so the lists are complete when the other nodes need them.
+        for (Layout.Jvm jvm : layout.jvms()) {
+            String host = network.map(hosts -> hosts.address(jvm.side())).orElse("127.0.0.1");
+            boolean seed = jvm.kind() == Layout.Kind.SEEDS;
+            for (String name : jvm.nodes()) {
+                Map<String, Object> settings = new TreeMap<>();
+                settings.put("banyan.name", name);
+                settings.put("banyan.light", !nodes.standalone());
+                settings.put(
+                        "banyan.state-directory",
+                        directory.of(name).resolve("state").toString());
+                settings.put(
+                        "banyan.bulk.receive-directory",
+                        directory.receivedBy(name).toString());
+                settings.put("banyan.security.insecure", network.isPresent() && !nodes.tls());
+                String link = listen(settings, "banyan.link", host, ports.remove());
+                if (seed || !nodes.edges()) {
+                    String control = listen(settings, "banyan.control", host, ports.remove());
+                    settings.put("banyan.seed-nodes", controlSeeds);
+                    if (seed) {
+                        controlSeeds.add(control);
+                        linkSeeds.add(link);
+                    }
+                } else {
+                    settings.put("banyan.role", "edge");
+                    settings.put("banyan.edge-seeds", linkSeeds);
+                }
+                byNode.put(name, settings);
+            }
+        }
+        if (options.phases().contains(Phase.KILL)) {
+            of(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
+        }
+        if (nodes.tls()) {
+            issueCertificates(directory);
+        }
+    }
+
+    private static String listen(Map<String, Object> settings, String section, String host, int port) {
+        settings.put(section + ".host", host);
+        settings.put(section + ".port", port);
+        return host + ":" + port;
+    }
+
+    private void issueCertificates(RunDirectory directory) {
+        CaDirectory authority = new CaDirectory(directory.root().resolve("ca"));
+        Instant now = Instant.now();
+        try {
+            authority.create("banyan", CERTIFICATE_LIFETIME, now);
+            for (String node : byNode.keySet()) {
+                CaDirectory.Request request = new CaDirectory.Request(
+                        node, CERTIFICATE_LIFETIME, directory.of(node).resolve("tls"), List.of(), false);
+                SecuritySettings.Files files = authority.issue(request, now).files();
+                of(node).put("banyan.security.certificate", files.certificate().toString());
+                of(node).put("banyan.security.key", files.key().toString());
+                of(node).put("banyan.security.trusted", files.trusted().toString());
+            }
+        } catch (IOException e) {
+            throw new BenchException("cannot create the certificates of the nodes: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a node's settings by their full keys. */
+    Map<String, Object> of(String node) {
+        return Objects.requireNonNull(byNode.get(node), node);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.banyan.bench.fleet;
+
+/**
+ * What the benchmark asks of the nodes in one JVM.
+ *
+ * @param source the name of the node that sends, publishes and writes
+ * @param text a path or a value, as the kind requires
+ * @param number a rate or a count, as the kind requires
+ */
+record Order(Kind kind, String source, String text, long number, long timeoutMillis) {
+    /** The kinds of order. Those from {@link #MEMBERS} on concern only the source. */
+    enum Kind {
+        /** Responds with a {@link NodeSample} of each node. */
+        SAMPLE,
+        /** Responds with the source's value in each node's replica of the state table, by node name. */
+        VALUES,
+        /** Subscribes on all nodes except the source. */
+        SUBSCRIBE,
+        MEMBERS,
+        NAMES,
+        SURVEY,
+        SEND,
+        UNLIMIT,
+        SENDING,
+        PUBLISH,
+        PUT
+    }
+}

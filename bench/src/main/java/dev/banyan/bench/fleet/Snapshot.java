@@ -1,0 +1,84 @@
+package dev.banyan.bench.fleet;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The samples of the running nodes, by node name. Nodes that have not started yet have none. */
+record Snapshot(Map<String, NodeSample> nodes) {
+    private static final int NAMES_SHOWN = 5;
+
+    static Snapshot of(Collection<NodeSample> samples) {
+        return new Snapshot(samples.stream().collect(Collectors.toMap(NodeSample::name, sample -> sample)));
+    }
+
+    FleetNode.Position position(String node) {
+        NodeSample sample = nodes.get(node);
+        return sample == null ? FleetNode.Position.UNKNOWN : sample.position();
+    }
+
+    /** Returns the number of attached nodes under each root, among the given nodes. */
+    Map<String, Long> trees(Collection<String> among) {
+        return among.stream()
+                .map(this::position)
+                .filter(FleetNode.Position::attached)
+                .collect(Collectors.groupingBy(FleetNode.Position::root, TreeMap::new, Collectors.counting()));
+    }
+
+    /**
+     * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and its roster
+     * has all others and nobody else.
+     *
+     * @return what is still lacking; empty if they do
+     */
+    Optional<String> lackOfOneTree(List<String> members) {
+        Map<String, Long> trees = trees(members);
+        List<String> detached =
+                members.stream().filter(node -> !position(node).attached()).toList();
+        if (!detached.isEmpty() || trees.size() != 1) {
+            List<String> roots = trees.entrySet().stream()
+                    .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                    .map(tree -> tree.getKey() + " (" + tree.getValue() + ")")
+                    .toList();
+            return Optional.of(members.stream().filter(nodes::containsKey).count() + " started, "
+                    + (members.size() - detached.size()) + " of " + members.size() + " attached"
+                    + listed("roots", roots) + listed("not attached", detached));
+        }
+        String root = trees.keySet().iterator().next();
+        if (!members.contains(root)) {
+            return Optional.of("all still follow the former root " + root);
+        }
+        List<String> roster = position(root).roster();
+        List<String> others = without(members, List.of(root));
+        String difference = roster == null ? "" : difference(others, roster);
+        return difference.isEmpty() && position(root).descendants() == others.size()
+                ? Optional.empty()
+                : Optional.of("all attached, but the roster of " + root + " has "
+                        + position(root).descendants() + " of " + others.size() + " members" + difference);
+    }
+
+    /** Describes how a list of names differs from the expected one; empty if they have the same names. */
+    static String difference(List<String> expected, List<String> actual) {
+        return listed("missing", without(expected, actual)) + listed("unexpected", without(actual, expected));
+    }
+
+    static List<String> without(List<String> names, Collection<String> others) {
+        Set<String> excluded = new HashSet<>(others);
+        return names.stream().filter(name -> !excluded.contains(name)).toList();
+    }
+
+    /** Formats the first few names as a clause to append to a message; empty if there are none. */
+    static String listed(String label, List<String> names) {
+        if (names.isEmpty()) {
+            return "";
+        }
+        int more = names.size() - NAMES_SHOWN;
+        return "; " + label + ": " + names.stream().limit(NAMES_SHOWN).collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
+    }
+}

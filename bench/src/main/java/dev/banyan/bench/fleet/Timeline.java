@@ -1,0 +1,74 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.live.Summary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Records the fleet's CPU use, attached nodes and sockets over time. Not thread-safe. */
+final class Timeline {
+    /** The operating system counts CPU time in steps of 10 ms, so shorter intervals would be noisy. */
+    private static final double CPU_INTERVAL_SECONDS = 0.9;
+
+    private final long startNanos = System.nanoTime();
+    private final Map<Long, Duration> cpuByPid = new HashMap<>();
+    private final List<FleetReport.Cpu> cpu = new ArrayList<>();
+    private final List<FleetReport.Census> census = new ArrayList<>();
+    private final Map<String, Integer> socketPeaks = new TreeMap<>();
+    private double recordedAt;
+    private double recordedCpuSeconds;
+
+    /** Returns the seconds since the start of the run. */
+    double now() {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /** Reads the CPU time of the running processes, and returns the total in seconds, including ended processes. */
+    double readCpu(List<Long> pids) {
+        pids.forEach(pid -> cpuByPid.merge(pid, ProcessUsage.cpu(pid), (a, b) -> a.compareTo(b) > 0 ? a : b));
+        double total = cpuByPid.values().stream().mapToLong(Duration::toMillis).sum() / 1e3;
+        double now = now();
+        if (now - recordedAt >= CPU_INTERVAL_SECONDS) {
+            cpu.add(new FleetReport.Cpu(
+                    Summary.round(now, 1), Summary.round((total - recordedCpuSeconds) / (now - recordedAt), 2)));
+            recordedAt = now;
+            recordedCpuSeconds = total;
+        }
+        return total;
+    }
+
+    void add(Snapshot snapshot) {
+        Collection<Long> trees = snapshot.trees(snapshot.nodes().keySet()).values();
+        Collection<NodeSample> samples = snapshot.nodes().values();
+        census.add(new FleetReport.Census(
+                Summary.round(now(), 1),
+                samples.size(),
+                trees.stream().mapToInt(Long::intValue).sum(),
+                trees.stream().mapToInt(Long::intValue).max().orElse(0),
+                samples.stream().mapToInt(sample -> sample.sockets().open()).sum()));
+        samples.forEach(
+                sample -> socketPeaks.merge(sample.name(), sample.sockets().peak(), Math::max));
+    }
+
+    /** Returns the one of these nodes that had the most sockets at one time; empty if none was sampled. */
+    Optional<FleetReport.Peak> socketPeak(List<String> nodes) {
+        return nodes.stream()
+                .filter(socketPeaks::containsKey)
+                .map(node -> new FleetReport.Peak(node, socketPeaks.getOrDefault(node, 0)))
+                .max(Comparator.comparingInt(FleetReport.Peak::sockets));
+    }
+
+    List<FleetReport.Cpu> cpu() {
+        return List.copyOf(cpu);
+    }
+
+    List<FleetReport.Census> census() {
+        return List.copyOf(census);
+    }
+}
