@@ -9,15 +9,21 @@ import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Looks up the hosts that are dialled by name: by the JDK, which blocks until a name server answers, and so not on the event loops. */
 final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
     /** For all nodes of this JVM. */
-    static final HostLookup INSTANCE = new HostLookup();
+    static final HostLookup INSTANCE = new HostLookup(false);
+
+    /** For a seed's name, which may stand for several nodes of which some are down: each lookup picks one of its addresses at random. */
+    static final HostLookup ANY_ADDRESS = new HostLookup(true);
 
     /** Names whose servers do not answer hold up others only when there are so many of them. */
     private static final int THREADS_MAX = 16;
@@ -25,7 +31,19 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
     private static final int IDLE_SECONDS = 1;
     private static final Executor THREADS = threads();
 
-    private HostLookup() {}
+    private final boolean anyAddress;
+
+    private HostLookup(boolean anyAddress) {
+        this.anyAddress = anyAddress;
+    }
+
+    /** Keeps to the preferred address family, because a node usually listens on only one. */
+    static InetAddress anyOf(InetAddress[] addresses) {
+        List<InetAddress> preferred = Arrays.stream(addresses)
+                .filter(address -> address.getClass() == addresses[0].getClass())
+                .toList();
+        return preferred.get(ThreadLocalRandom.current().nextInt(preferred.size()));
+    }
 
     /** What waits is bounded by the dials of this JVM's nodes, each of which has a time limit. */
     private static Executor threads() {
@@ -47,7 +65,8 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
             protected void doResolve(String host, Promise<InetAddress> found) {
                 THREADS.execute(() -> {
                     try {
-                        found.setSuccess(InetAddress.getByName(host));
+                        found.setSuccess(
+                                anyAddress ? anyOf(InetAddress.getAllByName(host)) : InetAddress.getByName(host));
                     } catch (UnknownHostException e) {
                         found.setFailure(e);
                     }

@@ -317,6 +317,8 @@ public final class LinkService implements AutoCloseable {
         transport
                 .client()
                 .clone(loop)
+                .resolver(
+                        call.hello().to().equals(LinkKind.Mail.ANY_NODE) ? HostLookup.ANY_ADDRESS : HostLookup.INSTANCE)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -137,7 +137,6 @@ final class LinkTransport {
     Bootstrap client() {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loops.links())
-                .resolver(HostLookup.INSTANCE)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.min(Integer.MAX_VALUE, settings.handshakeTimeout().toMillis()))

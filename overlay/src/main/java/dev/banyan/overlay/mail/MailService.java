@@ -7,6 +7,7 @@ import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.tree.actor.TreeMail;
@@ -40,7 +41,7 @@ public final class MailService {
             LinkService links,
             int linksMax,
             SeedCore.Start start,
-            Consumer<List<String>> remember,
+            Consumer<List<SeedAddress>> remember,
             LongSupplier nanoClock) {}
 
     /**
@@ -217,8 +218,13 @@ public final class MailService {
 
     private final class SeedEffects implements SeedCore.Actions {
         @Override
-        public void ask(String address, SeedMessage message) {
-            links.send(address, MailCodec.encode(message));
+        public void ask(SeedAddress seed, SeedMessage message) {
+            MailCodec.Encoded frame = MailCodec.encode(message);
+            String address = seed.address();
+            seed.name()
+                    .ifPresentOrElse(
+                            name -> links.send(NodeId.edge(name, 0, address), () -> Optional.of(address), frame),
+                            () -> links.send(address, frame));
         }
 
         @Override
@@ -235,7 +241,7 @@ public final class MailService {
         }
 
         @Override
-        public void remember(List<String> addresses) {
+        public void remember(List<SeedAddress> addresses) {
             wiring.remember().accept(addresses);
         }
 

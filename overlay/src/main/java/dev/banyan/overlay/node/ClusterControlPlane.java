@@ -186,7 +186,7 @@ final class ClusterControlPlane implements ControlPlane {
 
     @Override
     public Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress) {
-        CoreCluster.Core self = new CoreCluster.Core(address(), linkAddress);
+        CoreCluster.Core self = new CoreCluster.Core(settings.name(), address(), linkAddress);
         return Optional.of(new CoreCluster() {
             private volatile boolean hasEdges;
 

@@ -181,17 +181,19 @@ public final class OverlayNode implements Overlay {
 
     private MailService startMail() {
         EdgeSettings edge = settings.edge();
+        List<String> seeds = edge.isEdge() ? edge.seeds() : List.of();
         SeedCore.Start start = new SeedCore.Start(
                 dataAddress(),
-                edge.isEdge() ? edge.seeds() : List.of(),
-                state.map(StateDirectory::contacts).orElse(List.of()),
+                seeds,
+                state.map(directory -> directory.contacts(seeds)).orElse(List.of()),
                 cluster);
         return new MailService(new MailService.Wiring(
                 settings.name(),
                 links,
                 edge.mailLinksMax(settings.link().maxConnections()),
                 start,
-                addresses -> state.ifPresent(directory -> disk.offer(() -> directory.rememberContacts(addresses))),
+                addresses ->
+                        state.ifPresent(directory -> disk.offer(() -> directory.rememberContacts(seeds, addresses))),
                 clock));
     }
 

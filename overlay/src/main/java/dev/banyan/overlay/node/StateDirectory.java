@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.seed.core.SeedAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,7 +26,6 @@ final class StateDirectory implements AutoCloseable {
     private static final int TEXT_MAX = 64;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
-    private static final String CONTACTS_FORMAT = "banyan-contacts 1";
     private static final long CONTACTS_BYTES_MAX = 64 << 10;
 
     private final Path directory;
@@ -178,30 +178,26 @@ final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns the link addresses that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
-    List<String> contacts() {
+    /** Returns the contacts that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
+    List<SeedAddress> contacts(List<String> seeds) {
         Path file = directory.resolve("contacts");
         try {
-            List<String> lines =
-                    Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX ? Files.readAllLines(file) : List.of();
-            if (!lines.isEmpty() && !lines.get(0).equals(CONTACTS_FORMAT)) {
-                LOG.warn("{} does not start with '{}'; contacting only the seeds", file, CONTACTS_FORMAT);
-                return List.of();
-            }
-            return lines.stream().skip(1).filter(StateDirectory::isAddress).toList();
-        } catch (IOException e) {
+            return Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX
+                    ? ContactsFile.read(Files.readAllLines(file), seeds)
+                    : List.of();
+        } catch (IOException | IllegalArgumentException e) {
             LOG.warn("cannot read the saved contacts {}: {}; contacting only the seeds", file, e.toString());
             return List.of();
         }
     }
 
     /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
-    synchronized void rememberContacts(List<String> addresses) {
+    synchronized void rememberContacts(List<String> seeds, List<SeedAddress> contacts) {
         Path file = directory.resolve("contacts");
         try {
             // After close, the directory may belong to another node.
             if (lockFile.isOpen()) {
-                replace(file, CONTACTS_FORMAT + "\n" + String.join("\n", addresses) + "\n");
+                replace(file, ContactsFile.write(seeds, contacts));
             }
         } catch (IOException e) {
             LOG.warn("cannot save the contacts {}: {}", file, e.toString());

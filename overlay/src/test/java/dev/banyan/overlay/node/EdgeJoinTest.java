@@ -11,8 +11,10 @@ import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.overlay.membership.SeedCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +81,16 @@ class EdgeJoinTest {
 
         assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
         assertThat(view.detail()).contains(seed.dataAddress(), "belongs to cluster 'other'");
+    }
+
+    @Test
+    void aProbeTellsARunningSeedFromAClosedPort() {
+        Overlay seed = start(edge("seed", "127.0.0.1:1"));
+        List<String> seeds = List.of(seed.dataAddress(), "127.0.0.1:1");
+
+        assertThat(SeedProbe.run(edge("probe", seed.dataAddress()).config(), seeds, InstantSource.system()))
+                .extracting(SeedCheck.Seen::outcome)
+                .containsExactly(SeedCheck.Outcome.ANSWERS, SeedCheck.Outcome.NOBODY);
     }
 
     @Test

@@ -12,7 +12,7 @@ public interface CoreCluster {
      * @param controlAddress {@code host:port} of its control channel, as in its {@link NodeId}
      * @param linkAddress {@code host:port} of its link port
      */
-    record Core(String controlAddress, String linkAddress) {}
+    record Core(String name, String controlAddress, String linkAddress) {}
 
     /** Returns the core nodes whose link addresses are known, including this one, in a stable order. */
     List<Core> cores();

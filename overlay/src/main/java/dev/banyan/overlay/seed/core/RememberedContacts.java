@@ -14,22 +14,22 @@ final class RememberedContacts {
     private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAVE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private List<String> addresses;
+    private List<SeedAddress> addresses;
     private long saveNanos = TreeProtocol.NEVER;
     private long earliestSaveNanos = Long.MIN_VALUE;
 
-    RememberedContacts(List<String> saved) {
+    RememberedContacts(List<SeedAddress> saved) {
         this.addresses = saved.stream().distinct().limit(ADDRESSES_MAX).toList();
     }
 
     /** The most recently seen first. */
-    List<String> addresses() {
+    List<SeedAddress> addresses() {
         return addresses;
     }
 
     /** Adds the addresses of current members, which replace those that were seen longest ago. */
-    void seen(long nowNanos, Collection<String> current) {
-        List<String> next = Stream.concat(current.stream(), addresses.stream())
+    void seen(long nowNanos, Collection<SeedAddress> current) {
+        List<SeedAddress> next = Stream.concat(current.stream(), addresses.stream())
                 .distinct()
                 .limit(ADDRESSES_MAX)
                 .toList();
@@ -44,7 +44,7 @@ final class RememberedContacts {
     }
 
     /** Returns the addresses if they are due to be saved. */
-    Optional<List<String>> takeDue(long nowNanos) {
+    Optional<List<SeedAddress>> takeDue(long nowNanos) {
         if (nowNanos < saveNanos) {
             return Optional.empty();
         }

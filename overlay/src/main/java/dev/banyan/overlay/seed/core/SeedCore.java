@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 public final class SeedCore {
     /** Executes the core's effects. Must not call the core. */
     public interface Actions {
-        /** Sends to whichever node listens at that link address; {@link SeedCore#unreachable} reports a failure. */
-        void ask(String address, SeedMessage message);
+        /** Sends a request. For a configured seed, {@link SeedCore#unreachable} reports a failure to connect. */
+        void ask(SeedAddress seed, SeedMessage message);
 
         /** Responds over the link on which the request arrived. */
         void respond(NodeId to, SeedMessage message);
@@ -32,7 +32,7 @@ public final class SeedCore {
         void introduced(String group, List<NodeId> members);
 
         /** Saves link addresses for the node's next start. */
-        void remember(List<String> addresses);
+        void remember(List<SeedAddress> addresses);
 
         /** Logs a warning, which follows the node's name. */
         void warn(String message);
@@ -47,7 +47,7 @@ public final class SeedCore {
      * @param cluster empty for an edge node
      */
     public record Start(
-            String linkAddress, List<String> seeds, List<String> remembered, Optional<CoreCluster> cluster) {}
+            String linkAddress, List<String> seeds, List<SeedAddress> remembered, Optional<CoreCluster> cluster) {}
 
     /** When an edge node asks again after a core node could not admit it. */
     private static final long NOT_ADMITTED_MILLIS = 2_000;
@@ -107,8 +107,9 @@ public final class SeedCore {
                     nowNanos,
                     contacts.stream()
                             .filter(contact -> contact.isEdge() && contact.isDialable())
-                            .map(NodeId::displayAddress)
-                            .filter(address -> !address.equals(linkAddress))
+                            .filter(contact ->
+                                    !contact.name().equals(search.self().name()))
+                            .map(contact -> SeedAddress.of(contact.name(), contact.displayAddress()))
                             .toList());
         }
     }
@@ -189,7 +190,8 @@ public final class SeedCore {
     /** Returns the link address of a core node, if it is known. */
     public Optional<String> linkAddressOf(NodeId core) {
         return cores().stream()
-                .filter(known -> known.controlAddress().equals(core.address()))
+                .filter(known -> known.name().equals(core.name())
+                        && known.controlAddress().equals(core.address()))
                 .map(CoreCluster.Core::linkAddress)
                 .findFirst();
     }
@@ -199,24 +201,28 @@ public final class SeedCore {
             actions.introduced(group, List.of());
         }
         boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
-        List<String> first = active ? seedsAndCores() : List.of();
-        List<String> others = remembered.addresses().stream()
-                .filter(address -> active && !first.contains(address))
-                .toList();
-        for (String address : search.takeDue(nowNanos, first, others)) {
-            search.asked(++sequence, address);
+        List<SeedAddress> first = active ? seedsAndCores() : List.of();
+        List<SeedAddress> others =
+                active ? unlessConfigured(remembered.addresses().stream()).toList() : List.of();
+        for (SeedAddress seed : search.takeDue(nowNanos, first, others)) {
+            search.asked(++sequence, seed.address());
             List<NodeId> members = search.isRoot() ? limited(search.contacts().stream()) : List.of();
             actions.ask(
-                    address,
+                    seed,
                     new SeedMessage.Introduce(sequence, group, search.self().incarnation(), search.isRoot(), members));
         }
     }
 
-    private List<String> seedsAndCores() {
-        return Stream.concat(seeds.stream(), cores().stream().map(CoreCluster.Core::linkAddress))
-                .filter(address -> !address.equals(linkAddress))
-                .distinct()
+    private List<SeedAddress> seedsAndCores() {
+        Stream<SeedAddress> cores = cores().stream()
+                .filter(core -> !core.name().isBlank())
+                .map(core -> SeedAddress.of(core.name(), core.linkAddress()));
+        return Stream.concat(seeds.stream().map(SeedAddress::configured), unlessConfigured(cores))
                 .toList();
+    }
+
+    private Stream<SeedAddress> unlessConfigured(Stream<SeedAddress> learnt) {
+        return learnt.filter(seed -> !seed.address().equals(linkAddress) && !seeds.contains(seed.address()));
     }
 
     private void introduce(long nowNanos, NodeId from, SeedMessage.Introduce request) {

@@ -122,7 +122,7 @@ final class SeedSearch {
      * @param seeds the configured seeds and the core nodes
      * @param others remembered members
      */
-    List<String> takeDue(long nowNanos, List<String> seeds, List<String> others) {
+    List<SeedAddress> takeDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> others) {
         if (nowNanos < askNanos) {
             return List.of();
         }
@@ -141,7 +141,7 @@ final class SeedSearch {
         round = Math.min(round + 1, DOUBLINGS_MAX);
         answeredInRound = false;
         named.clear();
-        List<String> due = new ArrayList<>();
+        List<SeedAddress> due = new ArrayList<>();
         for (int i = 0; i < Math.min(fromSeeds, seeds.size()); i++) {
             due.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
         }
