@@ -33,7 +33,7 @@ groups:
           summary: 'Node {{ $labels.instance }} is not a member of its cluster'
           action: >-
             Run "banyan status" on the node to see what it is waiting for. Check that its seeds are running and that it
-            can reach their control ports.
+            can reach their control ports or, as an edge node, their link ports.
 
       - alert: BanyanMembersUnreachable
         expr: max by (job) (banyan_cluster_members_unreachable) > 0
@@ -42,7 +42,7 @@ groups:
         annotations:
           summary: '{{ $value }} nodes of a cluster are unreachable'
           action: >-
-            Run "banyan status" on any node to list them. Restart those that have crashed, and check the network to the
+            Run "banyan status" on a core node to list them. Restart those that have crashed, and check the network to the
             others.
 
       # The root's subtree contains all other members. An embedded node that is in several groups needs one rule per

@@ -1,5 +1,5 @@
-# Runs a Banyan node on every machine of a Kubernetes cluster as a registry mirror, plus two seed nodes. Before you
-# apply this file, set the image name (in two places) and the "security" settings.
+# Runs a Banyan edge node on every machine of a Kubernetes cluster as a registry mirror, plus three core nodes as their
+# seeds. Before you apply this file, set the image name (in two places) and the "security" settings.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -14,7 +14,17 @@ data:
   node.conf: |
     banyan {
       name = ${?BANYAN_NAME}
-      seed-nodes = ["banyan-seed-0.banyan-seeds:7350", "banyan-seed-1.banyan-seeds:7350"]
+
+      # The core nodes find each other through their control ports.
+      seed-nodes = [
+        "banyan-seed-0.banyan-seeds:7350", "banyan-seed-1.banyan-seeds:7350", "banyan-seed-2.banyan-seeds:7350"
+      ]
+
+      # The pods of the DaemonSet run with --role edge, and use the link ports of the core nodes.
+      edge-seeds = [
+        "banyan-seed-0.banyan-seeds:7360", "banyan-seed-1.banyan-seeds:7360", "banyan-seed-2.banyan-seeds:7360"
+      ]
+
       state-directory = "/var/lib/banyan/state"
 
       control { host = "0.0.0.0", port = 7350, advertised-host = ${?BANYAN_ADDRESS} }
@@ -55,7 +65,7 @@ metadata:
   name: banyan-seed
   namespace: banyan
 spec:
-  replicas: 2
+  replicas: 3
   serviceName: banyan-seeds
   podManagementPolicy: Parallel
   selector:
@@ -153,7 +163,7 @@ spec:
           command:
             - sh
             - -c
-            - exec env BANYAN_NAME="$(echo "$MACHINE" | tr . -)" banyan node --config /etc/banyan/node.conf
+            - exec env BANYAN_NAME="$(echo "$MACHINE" | tr . -)" banyan node --config /etc/banyan/node.conf --role edge
           env:
             - name: MACHINE
               valueFrom:
@@ -164,8 +174,6 @@ spec:
                 fieldRef:
                   fieldPath: status.hostIP
           ports:
-            - name: control
-              containerPort: 7350
             - name: link
               containerPort: 7360
             - name: admin

@@ -55,6 +55,10 @@ class KubernetesManifestsTest {
 
         assertThatThrownBy(() -> ServerSettings.validate(settings)).hasMessageContaining("banyan.security.insecure");
         ServerSettings.validate(settings.with("banyan.security.insecure", true));
+
+        OverlaySettings edge = settings.with("banyan.role", "edge");
+        assertThatThrownBy(() -> ServerSettings.validate(edge)).hasMessageContaining("banyan.security.insecure");
+        ServerSettings.validate(edge.with("banyan.security.insecure", true));
     }
 
     @Test
@@ -66,7 +70,10 @@ class KubernetesManifestsTest {
                 "admin", banyan.getInt("admin.port"),
                 "mirror", banyan.getInt("mirror.port"));
 
-        assertThat(ports(container("DaemonSet").path("ports"), "containerPort")).isEqualTo(expected);
+        Map<String, Integer> ofAnEdge = new TreeMap<>(expected);
+        ofAnEdge.remove("control");
+
+        assertThat(ports(container("DaemonSet").path("ports"), "containerPort")).isEqualTo(ofAnEdge);
         assertThat(expected).containsAllEntriesOf(ports(container("StatefulSet").path("ports"), "containerPort"));
         assertThat(expected).containsAllEntriesOf(ports(manifests.get("Service").at("/spec/ports"), "port"));
         assertThat(banyan.getString("admin.host"))
@@ -85,6 +92,11 @@ class KubernetesManifestsTest {
         }
 
         assertThat(settings().config().getStringList("banyan.seed-nodes")).isEqualTo(names);
+        assertThat(settings().config().getStringList("banyan.edge-seeds"))
+                .isEqualTo(names.stream()
+                        .map(name -> name.replace(":7350", ":7360"))
+                        .toList());
+        assertThat(container("DaemonSet").path("command").toString()).contains("--role edge");
         assertThat(seeds.path("serviceName").asText()).isEqualTo(service);
         assertThat(container("StatefulSet").at("/env/1/value").asText()).isEqualTo("$(BANYAN_NAME)." + service);
         assertThat(manifests.get("Service").at("/spec/selector")).isEqualTo(seeds.at("/template/metadata/labels"));

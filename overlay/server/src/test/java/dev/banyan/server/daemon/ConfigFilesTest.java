@@ -97,10 +97,16 @@ class ConfigFilesTest {
     }
 
     @Test
-    void thereAreThreeNodesATemplateAndTwoPresets() throws IOException {
+    void thereAreThreeNodesAnEdgeATemplateAndTwoPresets() throws IOException {
         assertThat(files().stream().map(file -> file.getFileName().toString()))
                 .containsExactly(
-                        "lan.conf", "node-1.conf", "node-2.conf", "node-3.conf", "node.conf.template", "wan.conf");
+                        "edge-1.conf",
+                        "lan.conf",
+                        "node-1.conf",
+                        "node-2.conf",
+                        "node-3.conf",
+                        "node.conf.template",
+                        "wan.conf");
     }
 
     @ParameterizedTest
@@ -152,6 +158,18 @@ class ConfigFilesTest {
             assertThat(banyan.getString("state-directory")).isEqualTo("data/node-" + n + "/state");
             assertThat(banyan.getString("bulk.receive-directory")).isEqualTo("data/node-" + n + "/received");
         }
+    }
+
+    @Test
+    void theSeedsOfTheEdgeAreTheLinkAddressesOfTheThreeNodes() {
+        List<String> links = Stream.of("node-1.conf", "node-2.conf", "node-3.conf")
+                .map(file -> NodeConfig.load(CONF.resolve(file), List.of()).config())
+                .map(node -> node.getString("banyan.link.host") + ":" + node.getInt("banyan.link.port"))
+                .toList();
+        Config edge = NodeConfig.load(CONF.resolve("edge-1.conf"), List.of()).config();
+
+        assertThat(edge.getString("banyan.role")).isEqualTo("edge");
+        assertThat(edge.getStringList("banyan.edge-seeds")).isEqualTo(links);
     }
 
     @ParameterizedTest

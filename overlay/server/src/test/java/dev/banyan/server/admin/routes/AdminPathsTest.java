@@ -70,6 +70,7 @@ class AdminPathsTest {
                         "banyan_node_info{cluster=\"banyan\",group=\"main\",name=\"node-1\"} 1",
                         "banyan_uptime_seconds 12.5",
                         "banyan_cluster_members{status=\"Up\"} 1.0",
+                        "banyan_group_members{role=\"edge\"} 3.0",
                         "banyan_tree_attached 1.0",
                         "banyan_tree_subtree_members 3.0",
                         "# TYPE banyan_link_sent_bytes_total counter",
