@@ -98,6 +98,31 @@ class LinkTlsTest {
     }
 
     @Test
+    void aMailLinkToAnAddressVerifiesTheNamesOfBothEnds() throws Exception {
+        try (Node a = new Node("a", "", authority.tls("a", "auto"));
+                Node b = new Node("b", "", authority.tls("b", "auto"));
+                Node impostor = new Node("c", "", authority.tls("a", "auto"))) {
+            Recorder honest = dialAnyNode(a, b);
+            await().until(() -> honest.link != null);
+            assertThat(honest.link().peer()).isEqualTo(b.id);
+
+            assertThat(dialAnyNode(impostor, b).end().reason()).isEqualTo(LinkReason.WRONG_CERTIFICATE);
+            assertThat(dialAnyNode(b, impostor).end().reason()).isEqualTo(LinkReason.WRONG_CERTIFICATE);
+        }
+    }
+
+    private static Recorder dialAnyNode(Node from, Node to) {
+        Recorder recorder = new Recorder();
+        from.service.dial(
+                to.service.boundAddress(),
+                LinkKind.Mail.ANY_NODE,
+                LinkKind.Mail.NO_GROUP,
+                new LinkKind.Mail(),
+                recorder);
+        return recorder;
+    }
+
+    @Test
     void aNodeThatSaysItIsAnotherThanItsCertificateNamesIsRefused() throws Exception {
         try (Node impostor = new Node("c", "", authority.tls("a", "auto"));
                 Node b = new Node("b", "", authority.tls("b", "auto"))) {
