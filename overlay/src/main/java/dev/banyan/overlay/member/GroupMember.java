@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -44,7 +45,6 @@ import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.overlay.transfers.TransferWiring;
-import dev.banyan.tree.protocol.NodeId;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +74,7 @@ public final class GroupMember implements Group {
     private final StateBinding state;
     private final Releases releases;
     private final GroupLifecycle<SessionFeatures> lifecycle;
+    private final MemberList members;
     private final MemberLabels labels;
     private final GroupAddressees addressees;
     private final RoundTrips roundTrips;
@@ -112,11 +113,12 @@ public final class GroupMember implements Group {
                         name, control, sessions, events, this::createFeatures, new LifecycleListener()),
                 host,
                 system);
+        this.members = new MemberList(state.tables(), () -> session().known());
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
         this.addressees = new GroupAddressees(self, labels, this::memberNames);
         this.roundTrips = new RoundTrips(state.questions(), this::context);
-        this.surveys = new Surveys(state.questions(), this::session);
+        this.surveys = new Surveys(state.questions(), members, this::session);
         this.topics = new Topics(
                 name, new CurrentStreams(() -> session().streams()), settings.topic(), host.nanoClock(), addressees);
         this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
@@ -152,7 +154,7 @@ public final class GroupMember implements Group {
     private final class KnownMembers implements FileSender.Members {
         @Override
         public int count() {
-            return session().known().size();
+            return members.all().size();
         }
 
         @Override
@@ -202,8 +204,8 @@ public final class GroupMember implements Group {
         return session().context();
     }
 
-    List<String> memberNames() {
-        return session().known().stream().map(NodeId::name).sorted().toList();
+    Set<String> memberNames() {
+        return members.names();
     }
 
     private TopicStats withEarlierTopics(TopicStats now) {
@@ -403,11 +405,10 @@ public final class GroupMember implements Group {
 
     @Override
     public List<MemberInfo> members() {
-        return session().known().stream()
-                .sorted()
+        return members.all().stream()
                 .map(member -> new MemberInfo(
                         member.name(),
-                        member.address(),
+                        member.displayAddress(),
                         Instant.ofEpochMilli(member.incarnation()),
                         labels.of(member.name())))
                 .toList();
@@ -425,7 +426,7 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
-        return Callbacks.handOver(roundTrips.to(session().known()));
+        return Callbacks.handOver(roundTrips.to(members.all()));
     }
 
     @Override
@@ -440,8 +441,8 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<Done> awaitMembers(int count, Duration atMost) {
-        MemberCountWait wait = new MemberCountWait(
-                name, count, () -> session().known().size(), surveys::memberCount, lifecycle::isLeft);
+        MemberCountWait wait =
+                new MemberCountWait(name, count, () -> members.all().size(), surveys::memberCount, lifecycle::isLeft);
         return Callbacks.handOver(wait.await(atMost));
     }
 

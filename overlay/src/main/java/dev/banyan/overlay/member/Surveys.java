@@ -61,11 +61,13 @@ final class Surveys {
             ControlSurvey::memberCount);
 
     private final QueryService queries;
+    private final MemberList members;
     private final Supplier<GroupSession<?>> session;
 
     /** @param session the current session; is not called during construction */
-    Surveys(QueryService queries, Supplier<GroupSession<?>> session) {
+    Surveys(QueryService queries, MemberList members, Supplier<GroupSession<?>> session) {
         this.queries = queries;
+        this.members = members;
         this.session = session;
         queries.respond(POSITION.topic(), () -> askTree(this::encodedPosition).thenApply(this::fitting));
         queries.respond(MEMBER_COUNT.topic(), () -> askTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
@@ -92,7 +94,7 @@ final class Surveys {
      * @return empty if no member of that name is known
      */
     Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
-        return session.get().known().stream()
+        return members.all().stream()
                 .filter(node -> node.name().equals(member))
                 .max(Comparator.comparingLong(NodeId::incarnation))
                 .map(node -> node.equals(host().self())
@@ -121,7 +123,7 @@ final class Surveys {
         GroupSession<?> current = session.get();
         Duration timeout = host().settings().surveyTimeout();
         Map<String, NodeId> expected = new TreeMap<>();
-        for (NodeId member : to.map(List::of).orElseGet(current::known)) {
+        for (NodeId member : to.map(List::of).orElseGet(members::all)) {
             expected.merge(
                     member.name(), member, (one, other) -> one.incarnation() > other.incarnation() ? one : other);
         }

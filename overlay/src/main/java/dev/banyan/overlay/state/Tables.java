@@ -4,6 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,6 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +56,9 @@ public final class Tables {
     private final Map<String, NavigableMap<String, Kept>> tables = new ConcurrentHashMap<>();
     /** What this node has written and not removed. */
     private final Map<String, Value> own = new ConcurrentHashMap<>();
+
+    /** See {@link #revisionOf}. */
+    private final Map<String, AtomicLong> revisions = new ConcurrentHashMap<>();
 
     private final List<TableWatch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
@@ -100,6 +107,16 @@ public final class Tables {
                 .filter(name -> !name.startsWith(RESERVED))
                 .sorted()
                 .toList();
+    }
+
+    /** Returns a counter that increases after every change of a table, for caching what is derived from it. */
+    public LongSupplier revisionOf(String table) {
+        return revisions.computeIfAbsent(table, name -> new AtomicLong())::get;
+    }
+
+    /** Visits the entries of a table by owner, with whether the owner is a member. */
+    public void forEach(String table, BiConsumer<Entry, Boolean> visitor) {
+        of(table).values().forEach(kept -> visitor.accept(kept.entry(), kept.alive()));
     }
 
     CompletionStage<Done> put(String table, @Nullable Value value) {
@@ -172,6 +189,10 @@ public final class Tables {
     }
 
     private void tell(Entry entry) {
+        AtomicLong revision = revisions.get(entry.table());
+        if (revision != null) {
+            revision.incrementAndGet();
+        }
         for (TableWatch watch : watches) {
             if (watch.table().equals(entry.table())) {
                 watch.changed(entry.owner());
@@ -186,6 +207,13 @@ public final class Tables {
             return;
         }
         warnedNanos = now;
+        if (entry.table().equals(StateCore.MEMBER_TABLE)) {
+            LOG.warn(
+                    "group {}: {} is not listed as a member because the member table is full; split the group",
+                    group,
+                    entry.owner());
+            return;
+        }
         LOG.warn(
                 "group {}: dropped the value of {} in table {} because the state memory is full; raise"
                         + " banyan.state.memory",

@@ -46,7 +46,7 @@ public record MemberEntry(NodeId id, String linkAddress, int version) {
     }
 
     /** Returns the member that an entry of the table names; empty if the entry is a removal or malformed. */
-    static Optional<NodeId> idOf(Entry entry) {
+    public static Optional<NodeId> idOf(Entry entry) {
         return entry.value().flatMap(value -> decode(entry.owner(), value)).map(MemberEntry::id);
     }
 

@@ -1,0 +1,93 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.group.core.MemberEntry;
+import dev.banyan.overlay.state.Tables;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a group. A core node takes the core nodes from its cluster, which also knows those that write no entry; all other members come from
+ * the member table. The list is rebuilt when it is read after a change. Any thread.
+ */
+final class MemberList {
+    private record Snapshot(
+            long revision, List<NodeId> cluster, List<NodeId> members, Set<String> names, List<NodeId> vanished) {}
+
+    private final Tables tables;
+    private final LongSupplier revision;
+    private final Supplier<List<NodeId>> cluster;
+    private volatile @Nullable Snapshot snapshot;
+
+    /** @param cluster the core nodes of the group according to the cluster, or this node alone if it is an edge node */
+    MemberList(Tables tables, Supplier<List<NodeId>> cluster) {
+        this.tables = tables;
+        this.revision = tables.revisionOf(MemberEntry.TABLE);
+        this.cluster = cluster;
+    }
+
+    /** The members, including this node, sorted by name. */
+    List<NodeId> all() {
+        return current().members();
+    }
+
+    /** The names of {@link #all}, in the same order. */
+    Set<String> names() {
+        return current().names();
+    }
+
+    /** The members that failed or were cut off within {@code banyan.state.grace}, sorted by name; not those that left the group. */
+    List<NodeId> vanished() {
+        return current().vanished();
+    }
+
+    private Snapshot current() {
+        // Read before the table, so that a concurrent change causes another rebuild.
+        long now = revision.getAsLong();
+        List<NodeId> listed = cluster.get();
+        Snapshot last = snapshot;
+        if (last == null || last.revision() != now || !last.cluster().equals(listed)) {
+            last = build(now, listed);
+            snapshot = last;
+        }
+        return last;
+    }
+
+    private Snapshot build(long now, List<NodeId> listed) {
+        boolean selfIsEdge = listed.stream().anyMatch(NodeId::isEdge);
+        Map<String, NodeId> registered = new TreeMap<>();
+        List<NodeId> vanished = new ArrayList<>();
+        tables.forEach(
+                MemberEntry.TABLE,
+                (entry, alive) -> MemberEntry.idOf(entry).ifPresent(member -> {
+                    if (!alive) {
+                        vanished.add(member);
+                    } else if (selfIsEdge || member.isEdge()) {
+                        registered.put(member.name(), member);
+                    }
+                }));
+        List<NodeId> members = new ArrayList<>();
+        for (NodeId member : listed) {
+            // The cluster keeps listing a core node for a while after it has been restarted as an edge node.
+            NodeId sameName = registered.get(member.name());
+            if (selfIsEdge || sameName == null || sameName.incarnation() < member.incarnation()) {
+                registered.remove(member.name());
+                members.add(member);
+            }
+        }
+        members.addAll(registered.values());
+        Collections.sort(members);
+        Set<String> names = new LinkedHashSet<>();
+        members.forEach(member -> names.add(member.name()));
+        return new Snapshot(
+                now, listed, List.copyOf(members), Collections.unmodifiableSet(names), List.copyOf(vanished));
+    }
+}
