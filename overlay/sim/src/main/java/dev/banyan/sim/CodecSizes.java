@@ -8,24 +8,26 @@ import dev.banyan.overlay.link.HandshakeSizes;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.state.StateJacksonModule;
 import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the codecs of real nodes. The only class here that knows them. Any thread. */
 public final class CodecSizes implements WireSizes {
     /** A power of two. */
-    private static final int MEASURED = 4096;
+    private static final int MEASURED = 1 << 16;
 
-    private record Measured(Entry entry, int bytes) {}
+    private record Measured(Object item, int bytes) {}
 
     private final CborCodec<TransferMessage> directory = TransferJacksonModule.codec(Integer.MAX_VALUE);
     private final CborCodec<StateMessage> state = StateJacksonModule.codec(Integer.MAX_VALUE);
     private final int noChangesBytes = state.encode(changes(List.of())).length;
-    /** An entry goes over thousands of links at about the same time, and is encoded once. Threads may replace each other's. */
+    /** An entry or a presence goes over thousands of links at about the same time, and is encoded once. Threads may replace each other's. */
     private final @Nullable Measured[] measured = new Measured[MEASURED];
 
     @Override
@@ -39,18 +41,29 @@ public final class CodecSizes implements WireSizes {
     }
 
     private int bytesOf(StateMessage.Changes changes) {
-        int others = changes.presences().isEmpty()
-                ? noChangesBytes
-                : state.encode(new StateMessage.Changes(changes.presences(), List.of(), changes.more())).length;
-        return others - WireBytes.of(List.of()) + WireBytes.of(changes.entries(), this::bytesOf);
+        return noChangesBytes
+                - 2 * WireBytes.of(List.of())
+                + WireBytes.of(changes.presences(), this::bytesOf)
+                + WireBytes.of(changes.entries(), this::bytesOf);
+    }
+
+    private int bytesOf(Entry entry) {
+        return bytesOf(entry, entry.owner().hashCode() + (int) entry.number(), () -> changes(List.of(entry)));
+    }
+
+    private int bytesOf(Presence presence) {
+        return bytesOf(
+                presence,
+                ~presence.owner().hashCode(),
+                () -> new StateMessage.Changes(List.of(presence), List.of(), false));
     }
 
     @SuppressWarnings("ReferenceEquality") // identity is a fast path; equal objects take the slow one
-    private int bytesOf(Entry entry) {
-        int place = (entry.owner().hashCode() + (int) entry.number()) & (measured.length - 1);
+    private int bytesOf(Object item, int hash, Supplier<StateMessage> alone) {
+        int place = hash & (measured.length - 1);
         Measured there = measured[place];
-        if (there == null || there.entry != entry) {
-            there = new Measured(entry, state.encode(changes(List.of(entry))).length - noChangesBytes);
+        if (there == null || there.item != item) {
+            there = new Measured(item, state.encode(alone.get()).length - noChangesBytes);
             measured[place] = there;
         }
         return there.bytes;

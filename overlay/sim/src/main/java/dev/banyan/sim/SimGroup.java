@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachSettings;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,11 @@ public final class SimGroup {
     private final List<SimNode.Observer> observers = new ArrayList<>();
     /** By incarnation, which no two lives of a group share: quicker than reading it from the address. */
     private int[] addresses = new int[64];
+
+    /** What each node has saved for its next start, by index. */
+    private final TreeMap<Integer, List<SeedAddress>> remembered = new TreeMap<>();
+    /** Empty if all nodes are core nodes. */
+    private List<Integer> cores = List.of();
 
     private SimValues values = SimValues.UNSEEN;
     private int incarnations;
@@ -111,22 +118,50 @@ public final class SimGroup {
         observers.add(observer);
     }
 
+    /**
+     * Makes all nodes except these edge nodes, which have the core nodes as seeds. They find their contacts as real nodes do, through the seeds and the
+     * member table, which takes time and memory in proportion to the square of the group's size.
+     *
+     * @param coreNodes indices; at least one
+     * @throws IllegalStateException if a node has already joined
+     */
+    public void useEdgeNodes(List<Integer> coreNodes) {
+        if (incarnations > 0 || coreNodes.isEmpty()) {
+            throw new IllegalStateException("name at least one core node, before the first node joins");
+        }
+        cores = List.copyOf(coreNodes);
+    }
+
     /** Starts a node now, with that wish to be root. */
     public NodeId join(int index, int rootPreference) {
-        NodeId id = SimNames.id(index, ++incarnations);
+        incarnations++;
+        boolean edge = !cores.isEmpty() && !cores.contains(index);
+        return start(edge ? SimNames.edge(index, incarnations) : SimNames.id(index, incarnations), rootPreference);
+    }
+
+    /** Starts an edge node that only dials out, now. Requires {@link #useEdgeNodes}. The engine does not block connections to it. */
+    public NodeId joinOutbound(int index) {
+        if (cores.isEmpty()) {
+            throw new IllegalStateException("an edge node needs seeds; call useEdgeNodes first");
+        }
+        return start(SimNames.outbound(index, ++incarnations), 0);
+    }
+
+    private NodeId start(NodeId id, int rootPreference) {
+        int index = SimNames.index(id);
         if (incarnations == addresses.length) {
             addresses = Arrays.copyOf(addresses, 2 * incarnations);
         }
         addresses[incarnations] = index;
-        Member self = new Member(id, new Rank(rootPreference, ++ages, id), settings.fanOut(), Integer.toString(index));
+        int slots = id.isDialable() ? settings.fanOut() : 0;
+        Member self = new Member(id, new Rank(rootPreference, ++ages, id), slots, Integer.toString(index));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
-        membership.add(id);
         SimNode node = new SimNode(
                 self,
                 new BuilderCore(settings.builder().protocol(), builders.create(self, random)),
                 new Attachment(self, settings.attach(), random),
                 settings,
-                membership.contactsOf(id),
+                bootstrap(id, index),
                 random,
                 surroundings);
         while (nodes.size() <= index) {
@@ -135,6 +170,18 @@ public final class SimGroup {
         nodes.set(index, node);
         simulation.restart(index, node);
         return id;
+    }
+
+    private SimNode.Bootstrap bootstrap(NodeId id, int index) {
+        Optional<SimSeeds.Setup> seeds = cores.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new SimSeeds.Setup(
+                        cores, remembered.getOrDefault(index, List.of()), saved -> remembered.put(index, saved)));
+        if (id.isEdge()) {
+            return new SimNode.Bootstrap(List.of(), seeds);
+        }
+        membership.add(id);
+        return new SimNode.Bootstrap(membership.contactsOf(id), seeds);
     }
 
     /** Ends a node without a farewell; the membership notices later. */
@@ -303,7 +350,9 @@ public final class SimGroup {
 
     private void tellContacts() {
         for (SimNode node : alive()) {
-            simulation.command(SimNames.index(node.id()), new Input.ContactsChanged(membership.contactsOf(node.id())));
+            if (!node.id().isEdge()) {
+                simulation.command(node.index(), new Input.ContactsChanged(membership.contactsOf(node.id())));
+            }
         }
     }
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The membership service of a simulated group: who belongs to it, oldest first. A node is told of the oldest members and of a
- * few others by chance, since beyond some hundred members nobody is told of all.
+ * Stands in for Pekko Cluster: lists the core nodes of a simulated group, oldest first. In a large cluster a node is told of the oldest members and of
+ * a few random others, so that a simulation without the member table takes time in proportion to the group's size.
  */
 final class SimMembership {
     private static final int OLDEST_TOLD = 16;

@@ -2,17 +2,48 @@ package dev.banyan.sim;
 
 import dev.banyan.tree.protocol.NodeId;
 
-/** How simulated nodes are named: the index in the engine is the address. */
+/** The identities of simulated nodes. The name and the address contain the node's index in the engine. */
 public final class SimNames {
+    private static final String PREFIX = "n";
+    private static final String LINK_PORT = ":1";
+
     private SimNames() {}
 
-    /** The id of a node's n-th life. */
+    /** The identity of a core node. */
     public static NodeId id(int index, long incarnation) {
-        return new NodeId("n" + index, incarnation, Integer.toString(index));
+        return new NodeId(name(index), incarnation, Integer.toString(index));
+    }
+
+    /** The identity of an edge node. */
+    static NodeId edge(int index, long incarnation) {
+        return NodeId.edge(name(index), incarnation, linkAddress(index));
+    }
+
+    /** The identity of an edge node that only dials out. */
+    static NodeId outbound(int index, long incarnation) {
+        return NodeId.outbound(name(index), incarnation);
+    }
+
+    static String name(int index) {
+        return PREFIX + index;
+    }
+
+    static String linkAddress(int index) {
+        return index + LINK_PORT;
     }
 
     /** The index of a node in the engine. */
     public static int index(NodeId id) {
-        return Integer.parseInt(id.address());
+        return index(id.name());
+    }
+
+    /** The index of the node with that name. */
+    static int index(String name) {
+        return Integer.parseInt(name, PREFIX.length(), name.length(), 10);
+    }
+
+    /** The index of the node at a {@link #linkAddress}. */
+    static int indexAt(String linkAddress) {
+        return Integer.parseInt(linkAddress, 0, linkAddress.length() - LINK_PORT.length(), 10);
     }
 }

@@ -93,6 +93,9 @@ public final class SimNode implements SimProcess {
     private final GroupCore group;
     private final EventHandler events = new EventHandler();
     private final List<NodeId> contacts;
+    /** Null in a group without edge nodes. */
+    private final @Nullable SimSeeds seeds;
+
     private final Surroundings surroundings;
     /** From whom a stream of beacons is carried here; null if beacons come as messages. */
     private @Nullable SimNode carrier;
@@ -102,16 +105,23 @@ public final class SimNode implements SimProcess {
     /** Only where somebody publishes, subscribes or relays, so that large groups without streams cost nothing. */
     private @Nullable SimLive live;
 
-    /** @param contacts the group when this node starts, oldest first, itself included */
+    /**
+     * How a node finds its group.
+     *
+     * @param cluster the cluster's list when a core node starts, oldest first, including that node; empty for an edge node
+     * @param seeds empty in a group without edge nodes
+     */
+    record Bootstrap(List<NodeId> cluster, Optional<SimSeeds.Setup> seeds) {}
+
     SimNode(
             Member self,
             BuilderCore builder,
             Attachment attachment,
             SimGroupSettings settings,
-            List<NodeId> contacts,
+            Bootstrap bootstrap,
             RandomGenerator random,
             Surroundings surroundings) {
-        this.contacts = List.copyOf(contacts);
+        this.contacts = List.copyOf(bootstrap.cluster());
         this.surroundings = surroundings;
         this.shell = new SimShell(self.id(), surroundings.sizes());
         LivenessSettings liveness = settings.liveness();
@@ -127,6 +137,10 @@ public final class SimNode implements SimProcess {
         this.group =
                 new GroupCore(self, attachment, settings.group(), new GroupCore.Host(tree, tree, tree, this::newLive));
         this.transfers = new SimTransfers(shell, group, links, settings, random, surroundings.origin());
+        this.seeds = bootstrap
+                .seeds()
+                .map(setup -> new SimSeeds(shell, setup, random, members -> group.introduced(shell.now(), members)))
+                .orElse(null);
     }
 
     private StreamHost newLive() {
@@ -218,7 +232,16 @@ public final class SimNode implements SimProcess {
         return surroundings.values().get();
     }
 
+    void contactsChanged(List<NodeId> oldestFirst) {
+        if (seeds != null) {
+            seeds.contactsChanged(oldestFirst);
+        }
+    }
+
     void changed(TreeEvent event) {
+        if (seeds != null) {
+            seeds.treeChanged(event);
+        }
         surroundings.observer().changed(shell.now(), shell.id, event);
     }
 
@@ -227,7 +250,7 @@ public final class SimNode implements SimProcess {
         shell.begin(nowNanos);
         if (event instanceof SimEvent.Datagram datagram) {
             // Nearly all are, and a visit takes them to an object more.
-            received((SimWire.Mail) datagram.message());
+            received(datagram);
         } else {
             event.accept(events);
         }
@@ -237,6 +260,9 @@ public final class SimNode implements SimProcess {
             group.tick(nowNanos);
         }
         transfers.tick();
+        if (seeds != null) {
+            seeds.tick();
+        }
         while (shell.doWhatIsDue()) {
             // What was done may have made more due.
         }
@@ -254,6 +280,14 @@ public final class SimNode implements SimProcess {
         return placeTouched;
     }
 
+    private void received(SimEvent.Datagram datagram) {
+        if (datagram.message() instanceof SimWire.Mail mail) {
+            received(mail);
+        } else if (seeds != null) {
+            seeds.received((SimWire.Seed) datagram.message());
+        }
+    }
+
     private void received(SimWire.Mail mail) {
         if (!mail.to().equals(shell.id)) {
             return;
@@ -269,6 +303,7 @@ public final class SimNode implements SimProcess {
     public long nextWakeNanos() {
         long next = Math.min(tree.nextWakeNanos(), links.nextWakeNanos());
         next = Math.min(next, group.nextWakeNanos());
+        next = seeds == null ? next : Math.min(next, seeds.nextWakeNanos());
         return Math.min(Math.min(next, transfers.nextWakeNanos()), shell.nextWakeNanos());
     }
 
@@ -281,17 +316,19 @@ public final class SimNode implements SimProcess {
     private final class EventHandler implements SimEvent.Visitor<Boolean> {
         @Override
         public Boolean started(SimEvent.Started event) {
-            know(contacts);
+            if (seeds != null) {
+                group.register(shell.now());
+                seeds.start();
+            }
+            if (!contacts.isEmpty()) {
+                group.contacts(shell.now(), contacts);
+            }
             return true;
-        }
-
-        private void know(List<NodeId> oldestFirst) {
-            group.contacts(shell.now(), oldestFirst);
         }
 
         @Override
         public Boolean datagram(SimEvent.Datagram event) {
-            received((SimWire.Mail) event.message());
+            received(event);
             return true;
         }
 
@@ -376,7 +413,7 @@ public final class SimNode implements SimProcess {
             if (event.command() instanceof Input.LeaveRequested) {
                 group.leave(shell.now());
             } else if (event.command() instanceof Input.ContactsChanged changed) {
-                know(changed.oldestFirst());
+                group.contacts(shell.now(), changed.oldestFirst());
             } else if (event.command() instanceof Input.Received received) {
                 group.mail(shell.now(), received.from(), received.message());
             } else if (event.command() instanceof SendFile file) {

@@ -146,6 +146,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void tellBuilder(Input input) {
+        if (input instanceof Input.ContactsChanged changed) {
+            node.contactsChanged(changed.oldestFirst());
+        }
         shell.after(0, () -> build(input));
     }
 
@@ -388,7 +391,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void nameTaken(String reason) {
-        throw new IllegalStateException(reason);
+        throw new IllegalStateException(reason); // no two simulated nodes have the same name
     }
 
     // ---- transfers and streams

@@ -7,6 +7,7 @@ import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.live.LiveCodec;
 import dev.banyan.overlay.live.LiveFrameSize;
 import dev.banyan.overlay.live.core.LiveFrame;
+import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
@@ -41,6 +42,22 @@ sealed interface SimWire {
 
         int bytes() {
             return ARTERY_BYTES + WireBytes.RECORD + from.wireBytes() + to.wireBytes() + message.wireBytes();
+        }
+    }
+
+    /** A message to or from a seed, for whichever incarnation runs at the address. */
+    record Seed(NodeId from, SeedMessage message) implements SimWire {
+        /** An estimate for all fields except the members. */
+        private static final int OTHER_BYTES = 64;
+
+        int bytes() {
+            List<NodeId> members = List.of();
+            if (message instanceof SeedMessage.Introduce request) {
+                members = request.members();
+            } else if (message instanceof SeedMessage.Introduction response) {
+                members = response.members();
+            }
+            return FRAME_BYTES + OTHER_BYTES + WireBytes.of(members, NodeId::wireBytes);
         }
     }
 

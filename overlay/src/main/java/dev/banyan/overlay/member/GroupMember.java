@@ -1,6 +1,5 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -45,6 +44,7 @@ import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.overlay.transfers.TransferWiring;
+import dev.banyan.tree.protocol.NodeId;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -418,9 +418,7 @@ public final class GroupMember implements Group {
     public SortedMap<String, NodeRole> roles() {
         SortedMap<String, NodeRole> roles = new TreeMap<>();
         // Sorted, so that the newest incarnation wins while a node changes its role.
-        session().known().stream()
-                .sorted()
-                .forEach(member -> roles.put(member.name(), member.isEdge() ? NodeRole.EDGE : NodeRole.CORE));
+        members.all().forEach(member -> roles.put(member.name(), member.isEdge() ? NodeRole.EDGE : NodeRole.CORE));
         return roles;
     }
 

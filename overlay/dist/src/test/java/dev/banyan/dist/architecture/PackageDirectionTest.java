@@ -230,6 +230,8 @@ class PackageDirectionTest {
                         "overlay.group.core",
                         "overlay.live",
                         "overlay.live.core",
+                        "overlay.membership.core",
+                        "overlay.seed.core",
                         "overlay.state",
                         "overlay.state.core",
                         "overlay.link..",

@@ -1,0 +1,132 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.seed.core.SeedAddress;
+import dev.banyan.overlay.seed.core.SeedCore;
+import dev.banyan.overlay.seed.core.SeedMessage;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.sim.SimEffect;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** Hosts the {@link SeedCore} of a simulated node. Its messages are datagrams, so a node that is down or cut off is silent. */
+final class SimSeeds implements SeedCore.Actions {
+    /**
+     * The configuration and the state directory of a node.
+     *
+     * @param cores the indices of the core nodes, which are the seeds of every edge node
+     * @param remembered the link addresses that the node's previous incarnation saved
+     * @param remember saves them
+     */
+    record Setup(List<Integer> cores, List<SeedAddress> remembered, Consumer<List<SeedAddress>> remember) {}
+
+    /** A cluster without released nodes. */
+    private record OpenCluster(List<Core> cores) implements CoreCluster {
+        @Override
+        public boolean hasEdges() {
+            return true;
+        }
+
+        @Override
+        public Optional<String> edgeObstacle() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> admitEdge() {
+            return Optional.empty();
+        }
+    }
+
+    private static final String GROUP = "simulated";
+
+    private final SimShell shell;
+    private final Setup setup;
+    private final Consumer<List<NodeId>> introduced;
+    private final SeedCore core;
+
+    /** Cached, because the node is asked for it after every event. */
+    private long wakeNanos = Long.MAX_VALUE;
+
+    /** @param introduced passes members to the node's group */
+    SimSeeds(SimShell shell, Setup setup, RandomGenerator random, Consumer<List<NodeId>> introduced) {
+        this.shell = shell;
+        this.setup = setup;
+        this.introduced = introduced;
+        List<CoreCluster.Core> cores = setup.cores().stream()
+                .map(index -> new CoreCluster.Core(SimNames.name(index), index.toString(), SimNames.linkAddress(index)))
+                .toList();
+        boolean edge = shell.id.isEdge();
+        this.core = new SeedCore(
+                new SeedCore.Start(
+                        SimNames.linkAddress(shell.index),
+                        edge ? cores.stream().map(CoreCluster.Core::linkAddress).toList() : List.of(),
+                        setup.remembered(),
+                        edge ? Optional.empty() : Optional.of(new OpenCluster(cores))),
+                random,
+                this);
+    }
+
+    void start() {
+        tell(() -> core.joined(shell.now(), GROUP, shell.id));
+    }
+
+    void treeChanged(TreeEvent event) {
+        tell(() -> core.treeChanged(shell.now(), GROUP, event));
+    }
+
+    void contactsChanged(List<NodeId> contacts) {
+        tell(() -> core.contactsChanged(shell.now(), GROUP, contacts));
+    }
+
+    void received(SimWire.Seed mail) {
+        tell(() -> core.received(shell.now(), mail.from(), mail.message()));
+    }
+
+    void tick() {
+        if (wakeNanos <= shell.now()) {
+            tell(() -> core.tick(shell.now()));
+        }
+    }
+
+    private void tell(Runnable input) {
+        input.run();
+        wakeNanos = core.nextWakeNanos();
+    }
+
+    long nextWakeNanos() {
+        return wakeNanos;
+    }
+
+    @Override
+    public void ask(SeedAddress seed, SeedMessage message) {
+        send(SimNames.indexAt(seed.address()), message);
+    }
+
+    @Override
+    public void respond(NodeId to, SeedMessage message) {
+        send(SimNames.index(to), message);
+    }
+
+    private void send(int index, SeedMessage message) {
+        SimWire.Seed mail = new SimWire.Seed(shell.id, message);
+        shell.add(new SimEffect.SendDatagram(index, mail, mail.bytes()));
+    }
+
+    @Override
+    public void introduced(String group, List<NodeId> members) {
+        shell.after(0, () -> introduced.accept(members));
+    }
+
+    @Override
+    public void remember(List<SeedAddress> addresses) {
+        setup.remember().accept(addresses);
+    }
+
+    /** The scenario observes whether the node attaches. */
+    @Override
+    public void warn(String message) {}
+}

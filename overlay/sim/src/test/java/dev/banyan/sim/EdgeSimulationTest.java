@@ -1,0 +1,143 @@
+package dev.banyan.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Groups of edge nodes, which know each other only through seeds and the member table. */
+class EdgeSimulationTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    static LongStream seeds() {
+        return SimGroups.seeds(8);
+    }
+
+    private static EdgeFleet running(int size) {
+        EdgeFleet fleet = new EdgeFleet(1, size);
+        fleet.startAll();
+        fleet.settle(MINUTE);
+        return fleet;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void twoHundredMembersRecoverFromAStartTheLossOfTheOldestAndAPartition(long seed) {
+        recover(new EdgeFleet(seed, 200), MINUTE, step -> {});
+    }
+
+    /** Takes minutes, and 8 GB of heap for 10,000 members. */
+    @Test
+    @EnabledIfSystemProperty(named = "banyan.members", matches = "\\d+")
+    void aLargeGroupRecoversInTheSameWay() {
+        EdgeFleet fleet = new EdgeFleet(Long.getLong("banyan.seed", 1), Integer.getInteger("banyan.members"));
+        recover(fleet, Duration.ofMinutes(5), System.out::println);
+    }
+
+    private static void recover(EdgeFleet fleet, Duration limit, Consumer<String> progress) {
+        fleet.startAll();
+        progress.accept(outcome("simultaneous start", fleet, fleet.settle(limit)));
+
+        fleet.killOldest(16);
+        progress.accept(outcome("death of the 16 oldest", fleet, fleet.settle(limit)));
+
+        // No seed is left, and each side forgets the other.
+        fleet.partition(0.4);
+        for (int minute = 1; minute <= 10; minute++) {
+            fleet.simulation.runFor(MINUTE);
+            progress.accept("partition, minute " + minute + ": " + fleet.roots() + " roots");
+        }
+        assertThat(fleet.roots()).isEqualTo(2);
+        fleet.simulation.healAll();
+        progress.accept(outcome("end of the partition", fleet, fleet.settle(limit)));
+
+        long before = fleet.falselyGone();
+        fleet.simulation.runFor(Duration.ofSeconds(70));
+        assertThat(fleet.wrongList()).isEmpty();
+        assertThat(fleet.falselyGone())
+                .as("verdicts on running members afterwards")
+                .isEqualTo(before);
+        progress.accept("70 s later: no running member has been listed as gone");
+    }
+
+    private static String outcome(String event, EdgeFleet fleet, Duration took) {
+        return String.format(
+                Locale.ROOT,
+                "%s: one tree and correct member lists after %d s; %,d wrong verdicts received so far",
+                event,
+                took.toSeconds(),
+                fleet.falselyGone());
+    }
+
+    @Test
+    void allMembersAgreeOnTheOldestContactsAndSampleTheOthers() {
+        EdgeFleet fleet = running(60);
+        fleet.simulation.runFor(Duration.ofSeconds(2));
+        List<NodeId> first = fleet.group.node(0).orElseThrow().group().contacts();
+        assertThat(first.subList(0, EdgeFleet.CORES.size())).noneMatch(NodeId::isEdge);
+        assertThat(fleet.group.alive())
+                .allSatisfy(node -> assertThat(node.group().contacts())
+                        .hasSize(32)
+                        .contains(node.id())
+                        .startsWith(first.subList(0, 16).toArray(NodeId[]::new)));
+        assertThat(fleet.group.alive().stream()
+                        .flatMap(node -> node.group().contacts().stream().filter(other -> !other.equals(node.id())))
+                        .distinct())
+                .hasSize(60);
+    }
+
+    @Test
+    void aMemberThatLeavesIsUnlistedBeforeTheRootWouldMissIt() {
+        EdgeFleet fleet = running(12);
+        fleet.group.leave(7);
+        fleet.simulation.runFor(Duration.ofSeconds(2));
+        assertThat(fleet.wrongList()).isEmpty();
+        assertThat(fleet.group.alive()).hasSize(11);
+    }
+
+    @Test
+    void aMemberThatIsCutOffBrieflyDeclaresNobodyGone() {
+        EdgeFleet fleet = running(40);
+        int cutOff = 20;
+        fleet.simulation.partition(
+                List.of(cutOff),
+                IntStream.range(0, 40).filter(i -> i != cutOff).boxed().toList());
+        fleet.simulation.runFor(Duration.ofSeconds(40));
+        assertThat(fleet.roots()).isEqualTo(2);
+        assertThat(IntStream.range(0, 40)).allMatch(other -> fleet.lists(cutOff, other));
+        fleet.simulation.healAll();
+        fleet.settle(MINUTE);
+        assertThat(fleet.falselyGone())
+                .as("each hears of the one that was cut off")
+                .isLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void anEdgeNodeRejoinsWithoutAnyCoreNode() {
+        EdgeFleet fleet = running(12);
+        fleet.simulation.runFor(Duration.ofSeconds(20));
+        EdgeFleet.CORES.forEach(fleet.group::crash);
+        fleet.group.crash(7);
+        fleet.settle(MINUTE);
+        fleet.start(7);
+        fleet.settle(MINUTE);
+    }
+
+    @Test
+    void coreNodesThatRestartTogetherFindTheEdgeNodes() {
+        EdgeFleet fleet = running(12);
+        EdgeFleet.CORES.forEach(fleet.group::crash);
+        fleet.simulation.runFor(Duration.ofMinutes(2));
+        EdgeFleet.CORES.forEach(fleet::start);
+        fleet.settle(MINUTE);
+    }
+}
