@@ -26,10 +26,16 @@ import picocli.CommandLine.Option;
             "Measure file distribution over rate-limited links.",
             "Sends a file from one host to many and compares the time with the theoretical lower bound. The"
                     + " other systems are a chain of pipes (chain), one copy per recipient (star), BitTorrent if aria2"
-                    + " is installed (aria2) and, on request, a chain that also hashes the data (hashing-chain).",
+                    + " is installed (aria2) and, on request, a chain that also hashes the data (hashing-chain)"
+                    + " and Banyan with edge nodes as recipients (edge).",
             "The hosts are network namespaces that the command creates and removes. It requires root, ip and tc."
         },
-        footer = {"sudo banyan bench distribute", "sudo banyan bench distribute --members 16 --rate 200mbit --kill 2"})
+        footer = {
+            "sudo banyan bench distribute",
+            "sudo banyan bench distribute --members 16 --rate 200mbit --kill 2",
+            "# Compare edge nodes with core nodes",
+            "sudo banyan bench distribute --contestants banyan,edge"
+        })
 final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, DistributeReport> {
     /** For the processes of a contestant. */
     private static final double START_SECONDS = 10;
@@ -134,11 +140,14 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         for (Contestant contestant : options.contestants()) {
             double turn =
                     options.boundSeconds() * (contestant == Contestant.STAR ? options.members() : 1) + TURN_SECONDS;
-            int warmUps = Math.min(
-                    contestant == Contestant.BANYAN ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, options.warmUpsMax());
+            int warmUps =
+                    Math.min(contestant.isBanyan() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, options.warmUpsMax());
             all += START_SECONDS + turn * (warmUps + options.runs());
+            if (contestant.isBanyan() && options.killed() > 0) {
+                all += options.runs() * KILL_RUN_SECONDS;
+            }
         }
-        return seconds(all + (options.killed() == 0 ? 0 : options.runs() * KILL_RUN_SECONDS));
+        return seconds(all);
     }
 
     @Override
@@ -159,19 +168,24 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
         all.forEach((name, figures) -> parts(name, figures).ifPresent(lines::add));
-        DistributeReport.Killed killedThen = report.killed();
-        if (killedThen != null) {
-            lines.add("banyan with " + killedThen.members() + " killed in mid-transfer: the others took "
-                    + Format.decimal(killedThen.seconds(), 2) + " s (" + Format.decimal(killedThen.secondsMin(), 2)
-                    + ".." + Format.decimal(killedThen.secondsMax(), 2) + "), "
-                    + Format.decimal(killedThen.ratioToUndisturbed(), 3)
-                    + " times the undisturbed time; restarted nodes received at most "
-                    + Format.decimal(killedThen.refetchedMost(), 3) + " times their missing bytes");
-        }
+        Optional.ofNullable(report.killed()).ifPresent(deaths -> lines.add(killedLine("banyan", deaths)));
+        Optional.ofNullable(report.edgeKilled()).ifPresent(deaths -> lines.add(killedLine("edge", deaths)));
+        Optional.ofNullable(report.edgeToCore())
+                .ifPresent(ratio ->
+                        lines.add("edge nodes took " + Format.decimal(ratio, 3) + " times as long as core nodes"));
         lines.add("the lower bound is " + Format.decimal(report.boundSeconds(), 2) + " s: "
                 + Format.bytes(report.fileBytes()) + " to " + report.members() + " recipients at "
                 + new BitRate(report.rateBitsPerSecond()) + " per second");
         return lines;
+    }
+
+    private static String killedLine(String name, DistributeReport.Killed deaths) {
+        return name + " with " + deaths.members() + " killed in mid-transfer: the others took "
+                + Format.decimal(deaths.seconds(), 2) + " s (" + Format.decimal(deaths.secondsMin(), 2)
+                + ".." + Format.decimal(deaths.secondsMax(), 2) + "), "
+                + Format.decimal(deaths.ratioToUndisturbed(), 3)
+                + " times the undisturbed time; restarted nodes received at most "
+                + Format.decimal(deaths.refetchedMost(), 3) + " times their missing bytes";
     }
 
     private static Optional<String> parts(String name, DistributeReport.Figures figures) {

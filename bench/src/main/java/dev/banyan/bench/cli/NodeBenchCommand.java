@@ -23,14 +23,15 @@ import picocli.CommandLine.Option;
         description = {
             "Measure the start time, CPU and memory of an idle node.",
             "Measures the start time, the CPU time and wake-ups while idle, the memory use, and the cost of"
-                    + " a status request. The systems run one at a time: a standalone node (banyan), an embedded node"
-                    + " (embedded), a JGroups member (jgroups) and a plain Pekko Cluster node (pekko)."
+                    + " a status request. The systems run one at a time: a standalone core node (banyan), a standalone"
+                    + " edge node (edge), an embedded core node (embedded), a JGroups member (jgroups) and a plain"
+                    + " Pekko Cluster node (pekko)."
         },
-        footer = {"banyan bench node", "banyan bench node --contestants banyan --threads"})
+        footer = {"banyan bench node", "banyan bench node --contestants banyan,edge --threads"})
 final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeReport> {
     /** Of one node; each starts alone. */
     private static final double START_SECONDS = 5;
-    /** What the JVM tells of one node, by three commands. */
+    /** What the JVM tells of one node, by four commands. */
     private static final double MEMORY_SECONDS = 2;
     /** Of one {@code banyan status}. */
     private static final double COMMAND_SECONDS = 1.5;
@@ -77,7 +78,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeRepo
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "banyan,embedded,jgroups,pekko",
+            defaultValue = "banyan,edge,embedded,jgroups,pekko",
             description = "Systems to measure, in this order (default: ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 
@@ -96,7 +97,8 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeRepo
         double turn = options.nodes() * (START_SECONDS + MEMORY_SECONDS)
                 + options.settling().plus(options.window()).toMillis() / MILLIS;
         double asking = options.contestants().contains(Contestant.BANYAN) ? options.commands() * COMMAND_SECONDS : 0;
-        return seconds(options.contestants().size() * turn + asking);
+        double seed = options.contestants().contains(Contestant.EDGE) ? START_SECONDS : 0;
+        return seconds(options.contestants().size() * turn + asking + seed);
     }
 
     @Override
@@ -117,6 +119,7 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeRepo
                 "resident MB",
                 "live heap MB",
                 "classes",
+                "of cluster",
                 "threads"));
         report.contestants()
                 .forEach((name, figures) -> rows.add(List.of(
@@ -125,10 +128,11 @@ final class NodeBenchCommand extends BenchmarkCommand<NodeBenchOptions, NodeRepo
                         median(figures.startSeconds(), 1, 1),
                         median(figures.startCpuSeconds(), 1, 1),
                         median(figures.idleCpuPercent(), 1, 2),
-                        median(figures.wakeUpsPerSecond(), 1, 0),
+                        median(figures.wakeUpsPerSecond(), 1, 1),
                         median(figures.residentBytes(), MEGABYTE, 0),
                         median(figures.liveHeapBytes(), MEGABYTE, 1),
                         median(figures.loadedClasses(), 1, 0),
+                        median(figures.clusterClasses(), 1, 0),
                         median(figures.threads(), 1, 0))));
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));

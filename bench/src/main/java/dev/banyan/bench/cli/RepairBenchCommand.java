@@ -3,6 +3,7 @@ package dev.banyan.bench.cli;
 import dev.banyan.bench.live.Watcher;
 import dev.banyan.bench.live.repair.Fault;
 import dev.banyan.bench.live.repair.RepairBench;
+import dev.banyan.bench.live.repair.RepairComparison;
 import dev.banyan.bench.live.repair.RepairOptions;
 import dev.banyan.bench.live.repair.RepairReport;
 import dev.banyan.server.cli.Console;
@@ -23,8 +24,13 @@ import picocli.CommandLine.Option;
                     + " a separate process. Reports lost, duplicated and reordered messages, false acknowledgements,"
                     + " and the longest time without a message."
         },
-        footer = {"banyan bench repair", "banyan bench repair --runs 10 --rate 5000"})
-final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairReport> {
+        footer = {
+            "banyan bench repair",
+            "banyan bench repair --runs 10 --rate 5000",
+            "# Compare edge nodes with core nodes",
+            "banyan bench repair --edges"
+        })
+final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairComparison> {
     /** Until the tree stands and the compilers of its nodes rest. */
     private static final double START_SECONDS = 160;
 
@@ -73,27 +79,47 @@ final class RepairBenchCommand extends BenchmarkCommand<RepairOptions, RepairRep
             description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
     private int size;
 
+    @Option(names = "--edges", description = "Repeat the runs with edge nodes as subscribers, and compare the stalls.")
+    private boolean edges;
+
     RepairBenchCommand(Console console) {
         super(console);
     }
 
     @Override
     RepairOptions options() {
-        return new RepairOptions(fault, runs, nodes, fanOut, size, rate);
+        return new RepairOptions(fault, runs, nodes, fanOut, size, rate, edges);
     }
 
     @Override
     Duration expected(RepairOptions options) {
-        return seconds(START_SECONDS + options.runs() * RUN_SECONDS);
+        return seconds((options.compareEdges() ? 2 : 1) * (START_SECONDS + options.runs() * RUN_SECONDS));
     }
 
     @Override
-    RepairReport measure(RepairOptions options, Watcher watcher) {
-        return new RepairBench(options, watcher).run();
+    RepairComparison measure(RepairOptions options, Watcher watcher) {
+        return RepairBench.run(options, watcher);
     }
 
     @Override
-    List<String> table(RepairReport report) {
+    List<String> table(RepairComparison comparison) {
+        RepairReport edge = comparison.edge();
+        if (edge == null) {
+            return linesOf(comparison.core());
+        }
+        List<String> lines = new ArrayList<>(List.of("core nodes:"));
+        lines.addAll(linesOf(comparison.core()));
+        lines.addAll(List.of("", "edge nodes:"));
+        lines.addAll(linesOf(edge));
+        Double ratio = comparison.edgeToCore();
+        if (ratio != null) {
+            lines.addAll(List.of(
+                    "", "edge nodes stalled " + Format.decimal(ratio, 3) + " times as long as core nodes (medians)"));
+        }
+        return lines;
+    }
+
+    private static List<String> linesOf(RepairReport report) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
                 "victim",

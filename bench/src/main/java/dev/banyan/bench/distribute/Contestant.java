@@ -7,8 +7,10 @@ import java.util.stream.Collectors;
 
 /** Who distributes the file. */
 public enum Contestant {
-    /** Nodes of a group. */
+    /** Core nodes. */
     BANYAN("banyan"),
+    /** Edge nodes as recipients; the source is the core node that they join through. */
+    EDGE("edge"),
     /** Each receives from the one before and writes to its disk and to the next: pipes. */
     CHAIN("chain"),
     /** The same, but each also digests what it receives, as whoever checks a copy must. */
@@ -31,6 +33,11 @@ public enum Contestant {
             usual.add(ARIA2);
         }
         return usual;
+    }
+
+    /** Whether its processes are Banyan nodes. */
+    public boolean isBanyan() {
+        return this == BANYAN || this == EDGE;
     }
 
     /** The name on the command line and in reports. */

@@ -27,10 +27,10 @@ abstract class Crew {
     private static final List<String> JVM_OPTIONS =
             List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-Xms224m", "-Xmn160m", "-Xmx256m");
 
-    private final Contestant contestant;
     private final PartFleet fleet;
     private final Path copies;
     private int sent;
+    final Contestant contestant;
     final BenchHosts network;
     final List<PartProcess> hosts = new ArrayList<>();
 
@@ -44,7 +44,7 @@ abstract class Crew {
     /** Starts so many receivers and a source, ready to send. */
     static Crew of(Contestant contestant, int members, BenchHosts network, PartFleet fleet) {
         Crew crew = switch (contestant) {
-            case BANYAN -> new GroupCrew(GroupCrew.Shape.BEST, network, fleet);
+            case BANYAN, EDGE -> new GroupCrew(contestant, GroupCrew.Shape.BEST, network, fleet);
             case ARIA2 -> new SwarmCrew(network, fleet);
             case CHAIN, HASHING_CHAIN, STAR -> new PipeCrew(contestant, network, fleet);
         };

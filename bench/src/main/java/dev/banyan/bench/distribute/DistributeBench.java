@@ -32,7 +32,7 @@ public final class DistributeBench {
      */
     public DistributeReport run() {
         Map<Contestant, List<DistributeTurn>> turns = new LinkedHashMap<>();
-        List<KillTurn> killTurns = new ArrayList<>();
+        Map<Contestant, List<KillTurn>> killTurns = new LinkedHashMap<>();
         try (HostNetwork network = new HostNetwork(options.members() + 1, options::rateOf, options.delay());
                 PartFleet fleet = new PartFleet()) {
             Path file = fleet.scratch().resolve("file");
@@ -41,7 +41,7 @@ public final class DistributeBench {
                 Crew crew = crew(contestant, network, fleet);
                 turns.put(contestant, turns(contestant, crew, file));
                 if (crew instanceof GroupCrew group && options.killed() > 0) {
-                    killTurns.addAll(killTurns(group, turns.get(contestant), file));
+                    killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
                 }
                 crew.end();
             }
@@ -94,8 +94,8 @@ public final class DistributeBench {
         Duration after = Duration.ofNanos((long) (seconds / 2 * 1e9));
         List<KillTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
-            int done = done(Contestant.BANYAN) + options.runs();
-            String label = "banyan with " + options.killed() + " killed";
+            int done = done(crew.contestant) + options.runs();
+            String label = crew.contestant.label() + " with " + options.killed() + " killed";
             if (run > 0) {
                 warmUp(crew, file, done, label);
             }

@@ -49,8 +49,8 @@ public record DistributeOptions(
                     "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
                             + " Ubuntu: apt-get install aria2) or omit it");
         }
-        if (killed > 0 && !contestants.contains(Contestant.BANYAN)) {
-            throw new IllegalArgumentException("--kill requires banyan in --contestants");
+        if (killed > 0 && contestants.stream().noneMatch(Contestant::isBanyan)) {
+            throw new IllegalArgumentException("--kill requires banyan or edge in --contestants");
         }
         if (slowQuarter && members < QUARTER) {
             throw new IllegalArgumentException("--slow-quarter requires at least 4 --members, was " + members);

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param delayMillis of one way
  * @param boundSeconds see {@link DistributeOptions#boundSeconds}
  * @param killed how Banyan gets over deaths; null unless that was asked for
- * @param own Banyan's; null unless it took part
+ * @param edgeKilled the same with edge nodes
+ * @param edgeToCore the seconds of {@code edge} over those of {@code banyan}; null unless both took part
+ * @param own Banyan's with core nodes; null unless it took part
  * @param peers of the others, by name, in the order of their turns
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -30,6 +32,8 @@ public record DistributeReport(
         long fileBytes,
         double boundSeconds,
         @Nullable Killed killed,
+        @Nullable Killed edgeKilled,
+        @Nullable Double edgeToCore,
         @JsonUnwrapped @Nullable Figures own,
         Map<String, Figures> peers,
         Machine machine) {
@@ -152,28 +156,29 @@ public record DistributeReport(
     }
 
     static DistributeReport of(
-            DistributeOptions options, Map<Contestant, List<DistributeTurn>> turns, List<KillTurn> killTurns) {
+            DistributeOptions options,
+            Map<Contestant, List<DistributeTurn>> turns,
+            Map<Contestant, List<KillTurn>> killTurns) {
         Map<String, Figures> peers = new LinkedHashMap<>();
-        Figures own = null;
-        Killed killed = null;
-        for (Map.Entry<Contestant, List<DistributeTurn>> entry : turns.entrySet()) {
-            Figures figures = Figures.of(entry.getValue(), options);
-            if (entry.getKey() == Contestant.BANYAN) {
-                own = figures;
-                killed = killTurns.isEmpty() ? null : Killed.of(options.killed(), killTurns, figures.seconds());
-            } else {
-                peers.put(entry.getKey().label(), figures);
-            }
-        }
+        turns.forEach((contestant, itsTurns) -> peers.put(contestant.label(), Figures.of(itsTurns, options)));
+        Figures own = peers.remove(Contestant.BANYAN.label());
+        Figures edge = peers.get(Contestant.EDGE.label());
         return new DistributeReport(
                 options.members(),
                 options.rate().bitsPerSecond(),
                 options.delay().toNanos() / 1e6,
                 options.sizeBytes(),
                 Summary.round(options.boundSeconds(), DIGITS),
-                killed,
+                killed(options, killTurns.get(Contestant.BANYAN), own),
+                killed(options, killTurns.get(Contestant.EDGE), edge),
+                own == null || edge == null ? null : Summary.round(edge.seconds() / own.seconds(), DIGITS),
                 own,
                 peers,
                 Machine.current());
+    }
+
+    private static @Nullable Killed killed(
+            DistributeOptions options, @Nullable List<KillTurn> turns, @Nullable Figures undisturbed) {
+        return turns == null || undisturbed == null ? null : Killed.of(options.killed(), turns, undisturbed.seconds());
     }
 }

@@ -36,8 +36,8 @@ final class GroupCrew extends Crew {
     private List<String> seeds = List.of();
     private int restarts;
 
-    GroupCrew(Shape shape, BenchHosts network, PartFleet fleet) {
-        super(Contestant.BANYAN, network, fleet);
+    GroupCrew(Contestant contestant, Shape shape, BenchHosts network, PartFleet fleet) {
+        super(contestant, network, fleet);
         this.shape = shape;
     }
 
@@ -106,6 +106,9 @@ final class GroupCrew extends Crew {
         settings.put(
                 "banyan.bulk.receive-directory",
                 host == 0 ? "" : directory(host).toString());
+        if (contestant == Contestant.EDGE && host > 0) {
+            settings.putAll(MemberPart.edgeSettings(source(), PATIENCE));
+        }
         if (shape == Shape.CHAIN) {
             settings.put("banyan.tree.fan-out", host < hosts.size() - 1 ? 1 : 0);
             settings.put("banyan.bulk.stripes", 1);
@@ -152,7 +155,7 @@ final class GroupCrew extends Crew {
     }
 
     private void restart(int host) {
-        hosts.set(host, process(host, Contestant.BANYAN.label() + "-" + host + "-again-" + ++restarts));
+        hosts.set(host, process(host, contestant.label() + "-" + host + "-again-" + ++restarts));
         start(host);
         hosts.get(host).await("join", Wire.object(), PATIENCE);
     }

@@ -54,7 +54,7 @@ public final class ReceiveBench {
     private Crew crew(Contestant contestant, PartFleet fleet) {
         tell(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
         return contestant == Contestant.BANYAN
-                ? new GroupCrew(GroupCrew.Shape.CHAIN, BenchHosts.LOOPBACK, fleet).started(RECEIVERS)
+                ? new GroupCrew(Contestant.BANYAN, GroupCrew.Shape.CHAIN, BenchHosts.LOOPBACK, fleet).started(RECEIVERS)
                 : Crew.of(contestant, RECEIVERS, BenchHosts.LOOPBACK, fleet);
     }
 

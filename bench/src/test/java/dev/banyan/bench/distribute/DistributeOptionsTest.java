@@ -57,10 +57,10 @@ class DistributeOptionsTest {
                 "--kill must be 0 to 2, was 3");
         refuses(
                 () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0),
-                "--kill requires banyan in --contestants");
+                "--kill requires banyan or edge in --contestants");
         refuses(
                 () -> Contestant.of("ftp"),
-                "--contestants must be chosen from banyan, chain, hashing-chain, star, aria2, was ftp");
+                "--contestants must be chosen from banyan, edge, chain, hashing-chain, star, aria2, was ftp");
     }
 
     private static void refuses(ThrowingCallable made, String why) {

@@ -39,7 +39,8 @@ class LinkCutTest {
                 PartFleet fleet = new PartFleet()) {
             Path original = fleet.scratch().resolve("file");
             RandomFile.write(original, BYTES);
-            Crew crew = new GroupCrew(GroupCrew.Shape.CHAIN, TestNetwork.quick(network), fleet).started(3);
+            Crew crew = new GroupCrew(Contestant.BANYAN, GroupCrew.Shape.CHAIN, TestNetwork.quick(network), fleet)
+                    .started(3);
             PartProcess cut = crew.hosts.get(CUT);
             Path file = crew.nextName(original);
             ObjectNode name = Wire.object().put("name", String.valueOf(file.getFileName()));

@@ -68,6 +68,11 @@ public final class BenchMember implements AutoCloseable {
         return overlay.controlAddress();
     }
 
+    /** What edge nodes name as a seed. */
+    public String linkAddress() {
+        return overlay.dataAddress();
+    }
+
     /** Takes its place in the tree; waits for it. */
     public void join() {
         group = await(overlay.join(GROUP), "joining");

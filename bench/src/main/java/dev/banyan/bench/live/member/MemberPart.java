@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A process with one node.
  *
- * <p>Orders: {@code start(name, seeds, settings)}, {@code join}, {@code tree}, {@code subscribe}, {@code audience(count)}, {@code send(size)},
- * {@code stop}, {@code count}.
+ * <p>Orders: {@code start(name, seeds, settings)}, {@code address}, {@code join}, {@code tree}, {@code subscribe}, {@code audience(count)},
+ * {@code send(size)}, {@code stop}, {@code count}.
  */
 public final class MemberPart implements Part {
     private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
@@ -53,12 +53,28 @@ public final class MemberPart implements Part {
         return part.await("start", details, patience).details().path("control").asText();
     }
 
+    /**
+     * Returns the settings that make a node an edge node.
+     *
+     * @param seed a part whose node has started
+     */
+    public static Map<String, Object> edgeSettings(PartProcess seed, Duration patience) {
+        String address = seed.await("address", Wire.object(), patience)
+                .details()
+                .path("link")
+                .asText();
+        return Map.of("banyan.role", "edge", "banyan.edge-seeds", List.of(address));
+    }
+
     @Override
     public Object obey(String order, JsonNode details) throws Exception {
         switch (order) {
             case "start" -> {
                 member = start(details);
                 return Wire.object().put("control", member.controlAddress());
+            }
+            case "address" -> {
+                return Wire.object().put("link", member().linkAddress());
             }
             case "join" -> member().join();
             case "tree" -> {

@@ -29,17 +29,26 @@ final class CommandMember extends MemberProcess {
     }
 
     /** @param first the control address of the first node; empty for the first one itself */
-    static CommandMember start(String name, String first, Installation installation, Path directory)
+    static CommandMember core(String name, String first, Installation installation, Path directory) throws IOException {
+        return start(
+                name, "seed-nodes = [" + (first.isEmpty() ? "" : '"' + first + '"') + "]", installation, directory);
+    }
+
+    /** @param seed the link address of a core node */
+    static CommandMember edge(String name, String seed, Installation installation, Path directory) throws IOException {
+        return start(name, "role = edge, edge-seeds = [\"" + seed + "\"]", installation, directory);
+    }
+
+    private static CommandMember start(String name, String seeds, Installation installation, Path directory)
             throws IOException {
         Path config = Files.writeString(config(directory, name), """
                 banyan {
                   name = "%s"
-                  seed-nodes = [%s]
+                  %s
                   state-directory = "%s"
                   admin.port = 0
                 }
-                """.formatted(
-                        name, first.isEmpty() ? "" : '"' + first + '"', directory.resolve(name)));
+                """.formatted(name, seeds, directory.resolve(name)));
         return new CommandMember(name, installation.banyan("node", "--config", config.toString()), directory);
     }
 
@@ -52,10 +61,16 @@ final class CommandMember extends MemberProcess {
         if (!Files.exists(state.resolve("admin.address")) || get("/health").statusCode() != OK) {
             return Optional.empty();
         }
-        return Optional.of(new ObjectMapper()
-                .readTree(get("/v1/status").body())
-                .path("controlAddress")
-                .asText());
+        return Optional.of(status("controlAddress"));
+    }
+
+    /** Returns the address at which the node accepts links; only once it is a member. */
+    String linkAddress() throws IOException {
+        return status("dataAddress");
+    }
+
+    private String status(String field) throws IOException {
+        return new ObjectMapper().readTree(get("/v1/status").body()).path(field).asText();
     }
 
     private HttpResponse<String> get(String path) throws IOException {

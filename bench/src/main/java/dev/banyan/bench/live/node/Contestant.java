@@ -7,8 +7,10 @@ import java.util.stream.Collectors;
 
 /** Whose members are measured. */
 public enum Contestant {
-    /** {@code banyan node}, as an operator runs it, with its admin interface. */
+    /** A core node as {@code banyan node} runs it, with its admin API. */
     BANYAN(""),
+    /** The same as an edge node. Its seed is one more process, a core node that is not measured. */
+    EDGE(""),
     /** A Banyan node in an application that does nothing else. */
     EMBEDDED("dev.banyan.bench.live.node.EmbeddedMain"),
     /** A JGroups channel with the tcp.xml it comes with. */

@@ -20,6 +20,10 @@ final class JvmTools {
     /** As JDK 17 writes it, in hexadecimal, and as later ones do. */
     private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .*\\bnid=(0x[0-9a-f]+|\\d+)");
 
+    /** A line of {@code VM.class_hierarchy}. */
+    private static final Pattern CLUSTER_CLASS =
+            Pattern.compile("(?m)^[-| ]*org\\.apache\\.pekko\\.(remote|cluster)\\.");
+
     private final Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
     /** Bytes of the objects that are in use; collects garbage first. Empty without a {@code jcmd}. */
@@ -36,6 +40,19 @@ final class JvmTools {
     /** Classes that are loaded. Empty without a {@code jcmd}. */
     Optional<Long> loadedClasses(long pid) {
         return ask(pid, "PerfCounter.print").map(told -> sum(CLASSES, told) - sum(UNLOADED, told));
+    }
+
+    /** Loaded classes of Pekko Remote and Pekko Cluster. Empty without a {@code jcmd}. */
+    Optional<Long> clusterClasses(long pid) {
+        return ask(pid, "VM.class_hierarchy").map(JvmTools::countClusterClasses);
+    }
+
+    /** @throws BenchException if the text is not a class hierarchy, in which no class could be found */
+    static long countClusterClasses(String hierarchy) {
+        if (!hierarchy.contains("java.lang.Object")) {
+            throw new BenchException("jcmd reported no class hierarchy: " + hierarchy.strip());
+        }
+        return CLUSTER_CLASS.matcher(hierarchy).results().count();
     }
 
     private static long sum(Pattern counters, String told) {

@@ -25,6 +25,8 @@ final class NodeTurn implements AutoCloseable {
     private final JvmTools tools = new JvmTools();
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<MemberProcess.Start> starts = new ArrayList<>();
+    /** The core node that edge nodes join through; null for other contestants. */
+    private @Nullable CommandMember seed;
 
     /**
      * @param directory of this contestant alone
@@ -45,6 +47,11 @@ final class NodeTurn implements AutoCloseable {
 
     /** @throws BenchException if a member fails */
     NodeCosts measure() throws IOException {
+        if (contestant == Contestant.EDGE) {
+            progress.accept("starting the core node");
+            seed = CommandMember.core("core", "", installation, directory);
+            seed.awaitMember();
+        }
         for (int i = 1; i <= options.nodes(); i++) {
             progress.accept("starting node " + i + " of " + options.nodes());
             MemberProcess member =
@@ -55,13 +62,19 @@ final class NodeTurn implements AutoCloseable {
         progress.accept("idle");
         List<IdleWindow> idle = watchIdle();
         members.forEach(MemberProcess::requireAlive);
+        if (seed != null) {
+            seed.requireAlive();
+        }
         progress.accept("measuring memory");
         return figures(idle);
     }
 
     private MemberProcess start(String name, String first) throws IOException {
+        if (seed != null) {
+            return CommandMember.edge(name, seed.linkAddress(), installation, directory);
+        }
         return contestant.mainClass().isEmpty()
-                ? CommandMember.start(name, first, installation, directory)
+                ? CommandMember.core(name, first, installation, directory)
                 : new LibraryMember(name, contestant.mainClass(), first, directory);
     }
 
@@ -88,9 +101,10 @@ final class NodeTurn implements AutoCloseable {
                 .flatMap(pid -> ProcessWork.residentBytes(pid).stream())
                 .toList();
         long last = pids.get(pids.size() - 1);
+        boolean founded = seed == null;
         return new NodeCosts(
-                Summary.round(starts.get(0).seconds(), DIGITS),
-                summary(starts.subList(1, starts.size()).stream()
+                founded ? Summary.round(starts.get(0).seconds(), DIGITS) : null,
+                summary(starts.subList(founded ? 1 : 0, starts.size()).stream()
                         .map(MemberProcess.Start::seconds)
                         .toList()),
                 summary(starts.stream()
@@ -106,6 +120,9 @@ final class NodeTurn implements AutoCloseable {
                 summary(pids.stream()
                         .flatMap(pid -> tools.loadedClasses(pid).stream())
                         .toList()),
+                summary(pids.stream()
+                        .flatMap(pid -> tools.clusterClasses(pid).stream())
+                        .toList()),
                 summary(idle.stream().map(window -> window.threads().size()).toList()),
                 idle.isEmpty() ? List.of() : idle.get(idle.size() - 1).busiest(tools.threadNames(last)),
                 List.of());
@@ -117,10 +134,10 @@ final class NodeTurn implements AutoCloseable {
                 : Summary.of(values.stream().map(Number::doubleValue).toList()).rounded(DIGITS);
     }
 
-    /** The commands that ask the last member how it stands, by name; none if no command can. */
+    /** The commands that ask the last member how it stands, by name; only for the contestant {@code banyan}. */
     Map<String, List<String>> questions() throws IOException {
         Map<String, List<String>> questions = new LinkedHashMap<>();
-        if (members.get(members.size() - 1) instanceof CommandMember asked) {
+        if (contestant == Contestant.BANYAN && members.get(members.size() - 1) instanceof CommandMember asked) {
             progress.accept("measuring status requests");
             questions.put("banyan status", asked.statusCommand(installation));
             questions.put("curl", asked.curlCommand());
@@ -131,5 +148,8 @@ final class NodeTurn implements AutoCloseable {
     @Override
     public void close() {
         members.forEach(MemberProcess::close);
+        if (seed != null) {
+            seed.close();
+        }
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -44,55 +45,71 @@ public final class RepairBench {
     private static final int RECEIPT_EVERY = 20;
 
     private final RepairOptions options;
+    /** Whether the subscribers, and so the victims, are edge nodes. The publisher is always a core node. */
+    private final boolean edges;
+
     private final Watcher watcher;
     private final List<PartProcess> subscribers = new ArrayList<>();
     private int named;
     private long next;
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
-    public RepairBench(RepairOptions options, Watcher watcher) {
+    private RepairBench(RepairOptions options, boolean edges, Watcher watcher) {
         this.options = options;
+        this.edges = edges;
         this.watcher = watcher;
     }
 
     /**
-     * Does all runs.
+     * Does all runs with core nodes and then, if the options ask for it, with edge nodes.
      *
+     * @param watcher told of the progress, on the calling thread
      * @throws BenchException if it cannot be done
      */
-    public RepairReport run() {
+    public static RepairComparison run(RepairOptions options, Watcher watcher) {
+        RepairReport core = new RepairBench(options, false, watcher).measure();
+        return RepairComparison.of(
+                core, options.compareEdges() ? new RepairBench(options, true, watcher).measure() : null);
+    }
+
+    private RepairReport measure() {
         List<RepairReport.Run> runs = new ArrayList<>();
         try (PartFleet fleet = new PartFleet()) {
-            watcher.doing(0, options.runs(), "starting " + options.nodes() + " nodes");
+            progress(0, "starting " + options.nodes() + " nodes");
             PartProcess publisher = fleet.start("publisher", RepairPart.class, JVM_OPTIONS);
-            String seed = start(publisher, "publisher", List.of(), 1);
+            String seed = start(publisher, "publisher", List.of(), 1, Map.of());
             publisher.await("join", Wire.object(), PATIENCE);
             while (runs.size() < options.runs()) {
-                complete(fleet, seed);
+                complete(fleet, seed, edges ? MemberPart.edgeSettings(publisher, PATIENCE) : Map.of());
                 awaitTree(publisher);
-                watcher.doing(runs.size(), options.runs(), options.fault().label());
+                progress(runs.size(), options.fault().label());
                 runs.add(run(publisher, runs.isEmpty() ? FIRST_WARM_UP_MAX : WARM_UP_MAX));
             }
         }
         return RepairReport.of(options, runs);
     }
 
-    private String start(PartProcess part, String name, List<String> seeds, int rootPreference) {
-        return MemberPart.start(
-                part,
-                name,
-                seeds,
-                Map.of("banyan.tree.fan-out", options.fanOut(), "banyan.tree.root-preference", rootPreference),
-                PATIENCE);
+    private void progress(int runsDone, String what) {
+        watcher.doing(
+                (edges ? options.runs() : 0) + runsDone,
+                (options.compareEdges() ? 2 : 1) * options.runs(),
+                (edges ? "edge nodes: " : "") + what);
+    }
+
+    private String start(
+            PartProcess part, String name, List<String> seeds, int rootPreference, Map<String, Object> role) {
+        Map<String, Object> settings = new TreeMap<>(role);
+        settings.put("banyan.tree.fan-out", options.fanOut());
+        settings.put("banyan.tree.root-preference", rootPreference);
+        return MemberPart.start(part, name, seeds, settings, PATIENCE);
     }
 
     /** Starts as many subscribers as are missing. */
-    private void complete(PartFleet fleet, String seed) {
+    private void complete(PartFleet fleet, String seed, Map<String, Object> role) {
         List<PartProcess> fresh = new ArrayList<>();
         while (subscribers.size() + fresh.size() < options.nodes() - 1) {
             fresh.add(fleet.start("node-" + ++named, RepairPart.class, JVM_OPTIONS));
         }
-        fresh.forEach(part -> start(part, part.name(), List.of(seed), 0));
+        fresh.forEach(part -> start(part, part.name(), List.of(seed), 0, role));
         PartFleet.askAll(fresh, "join", Wire.object(), PATIENCE);
         PartFleet.askAll(fresh, "watch", Wire.object(), PATIENCE);
         subscribers.addAll(fresh);

@@ -11,8 +11,10 @@ import dev.banyan.bench.live.MessageLayout;
  * @param fanOut most children of a node; 1 to 16, and so few that some node must pass on
  * @param sizeBytes of a message; 16 bytes to 1 MiB
  * @param perSecond messages published per second; 1 to 1,000,000
+ * @param compareEdges whether the runs are repeated with edge nodes as subscribers
  */
-public record RepairOptions(Fault fault, int runs, int nodes, int fanOut, int sizeBytes, long perSecond) {
+public record RepairOptions(
+        Fault fault, int runs, int nodes, int fanOut, int sizeBytes, long perSecond, boolean compareEdges) {
     private static final int RUNS_MAX = 1_000;
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 64;

@@ -44,6 +44,7 @@ class NodeBenchTest {
         assertThat(node.residentBytes().median())
                 .isGreaterThan(node.liveHeapBytes().median());
         assertThat(node.loadedClasses().median()).isGreaterThan(1000);
+        assertThat(node.clusterClasses().median()).isGreaterThan(100);
         assertThat(node.busiestThreads()).isNotEmpty();
         assertThat(report.commands()).containsKey("banyan status");
         assertThat(report.contestants().get("jgroups").failures())
@@ -62,6 +63,33 @@ class NodeBenchTest {
                 .get("embedded");
 
         assertThat(embedded.startSeconds().runs()).isEqualTo(1);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @Tag("long")
+    void anEdgeNodeJoinsACoreNodeThatIsNotMeasuredAndLoadsNoClusterClass() {
+        NodeReport report = new NodeBench(brief(1, Contestant.EDGE), watcher).run();
+
+        NodeCosts edge = report.contestants().get("edge");
+        assertThat(edge.firstStartSeconds()).isNull();
+        assertThat(edge.startSeconds().runs()).isOne();
+        assertThat(edge.wakeUpsPerSecond().runs()).isOne();
+        assertThat(edge.clusterClasses().max()).isZero();
+        assertThat(report.commands()).isEmpty();
+    }
+
+    @Test
+    void countsTheClassesOfPekkoRemoteAndClusterInAHierarchy() {
+        assertThat(JvmTools.countClusterClasses("""
+                        java.lang.Object/null
+                        |--org.apache.pekko.actor.Address/0x00007f
+                        |--org.apache.pekko.remote.RemoteTransport/0x00007f
+                        |  |--org.apache.pekko.remote.artery.ArteryTransport/0x00007f
+                        |--org.apache.pekko.cluster.ClusterMessage/0x00007f (intf)
+                        """)).isEqualTo(3);
+        assertThatThrownBy(() -> JvmTools.countClusterClasses("Unknown diagnostic command"))
+                .hasMessageContaining("no class hierarchy");
     }
 
     @Test

@@ -1,0 +1,47 @@
+package dev.banyan.bench.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.config.BitRate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DistributeReportTest {
+    private static DistributeReport report(
+            Map<Contestant, List<DistributeTurn>> turns, Map<Contestant, List<KillTurn>> killTurns) {
+        DistributeOptions options = new DistributeOptions(
+                List.copyOf(turns.keySet()), 2, new BitRate(8_000_000), 1, false, Duration.ZERO, 1_000_000, 1, 0);
+        return DistributeReport.of(options, turns, killTurns);
+    }
+
+    private static List<DistributeTurn> taking(double seconds) {
+        return List.of(new DistributeTurn(List.of(1.0, seconds), 1, 1, 1, true));
+    }
+
+    private static List<KillTurn> disturbed(double seconds) {
+        return List.of(new KillTurn(List.of(seconds), List.of(1.0)));
+    }
+
+    @Test
+    void comparesEdgeNodesWithCoreNodesAndEachWithItsOwnUndisturbedRuns() {
+        DistributeReport report = report(
+                Map.of(Contestant.BANYAN, taking(2), Contestant.EDGE, taking(2.5)),
+                Map.of(Contestant.BANYAN, disturbed(3), Contestant.EDGE, disturbed(5)));
+
+        assertThat(report.own().seconds()).isEqualTo(2);
+        assertThat(report.peers()).containsOnlyKeys("edge");
+        assertThat(report.edgeToCore()).isEqualTo(1.25);
+        assertThat(report.killed().ratioToUndisturbed()).isEqualTo(1.5);
+        assertThat(report.edgeKilled().ratioToUndisturbed()).isEqualTo(2);
+    }
+
+    @Test
+    void hasNoRatioWithoutCoreNodes() {
+        DistributeReport report = report(Map.of(Contestant.EDGE, taking(2)), Map.of());
+
+        assertThat(report.own()).isNull();
+        assertThat(report.edgeToCore()).isNull();
+    }
+}
