@@ -27,8 +27,9 @@ import picocli.CommandLine.Spec;
         name = "demo",
         description = {
             "Send a file through local nodes while some are killed.",
-            "Starts nodes in this JVM, each with its own loopback sockets, and emulates the delays and"
-                    + " bandwidth between cities. One node sends a file to all others. During the transfer some"
+            "Starts one core node and edge nodes in this JVM, each with its own loopback sockets, and emulates"
+                    + " the delays and bandwidth between cities. The core node sends a file to all others. During the"
+                    + " transfer some"
                     + " interior nodes are killed, the tree repairs itself, and every surviving copy is verified.",
             "The demo needs no configuration and deletes its files when it ends."
         },
@@ -47,7 +48,7 @@ final class DemoCommand implements Runnable {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "16",
-            description = "Number of nodes, including the source, 2 to 64 (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes, including the source, 2 to 250 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
@@ -60,7 +61,8 @@ final class DemoCommand implements Runnable {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "File to send (default: lib/modules of the running JDK).")
+            description =
+                    "File to send (default: lib/modules of the running JDK; 8 MiB of random data for more than 64 nodes).")
     private @Nullable Path file;
 
     @Option(

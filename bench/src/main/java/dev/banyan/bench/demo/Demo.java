@@ -24,6 +24,12 @@ public final class Demo {
     /** What is sent when the running Java has no {@code lib/modules}. */
     private static final long GENERATED_BYTES = 64L * 1024 * 1024;
 
+    /** For more nodes, the copies of {@code lib/modules} would take more than 8 GB of disk. */
+    private static final int MODULES_NODES_MAX = 64;
+
+    /** What is sent to more nodes instead: 250 copies are as large as 16 of {@code lib/modules}. */
+    private static final long LARGE_DEMO_BYTES = 8L * 1024 * 1024;
+
     private static final Duration CALM = Duration.ofSeconds(6);
 
     private final DemoOptions options;
@@ -122,8 +128,10 @@ public final class Demo {
     }
 
     private void introduce(Path file, long fileBytes, Location source) {
-        screen.tell("Starting " + options.nodes() + " nodes in this JVM, each in a different city. Network delays and "
-                + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000 + " Mbit/s uplinks are emulated.");
+        screen.tell("Starting " + options.nodes() + " nodes in this JVM, in cities around the world: 1 core node and "
+                + Format.count(options.nodes() - 1, "edge node", "edge nodes") + ".");
+        screen.tell("Network delays and " + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000
+                + " Mbit/s uplinks are emulated.");
         screen.tell(source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
     }
 
@@ -147,14 +155,29 @@ public final class Demo {
     }
 
     private long sizeOfWhatIsSent() {
-        return options.file().or(Demo::modulesOfThisJava).map(Demo::sizeOf).orElse(GENERATED_BYTES);
+        return existingFile().map(Demo::sizeOf).orElse(generatedBytes());
+    }
+
+    private boolean isLarge() {
+        return options.nodes() > MODULES_NODES_MAX;
+    }
+
+    private Optional<Path> existingFile() {
+        return options.file().or(() -> isLarge() ? Optional.empty() : modulesOfThisJava());
+    }
+
+    private long generatedBytes() {
+        return isLarge() ? LARGE_DEMO_BYTES : GENERATED_BYTES;
     }
 
     private Path fileToSend(Workspace workspace) {
-        return options.file().or(Demo::modulesOfThisJava).orElseGet(() -> {
-            screen.note("this JDK has no lib/modules; sending " + Format.bytes(GENERATED_BYTES)
-                    + " of random data instead");
-            return workspace.generate(GENERATED_BYTES, options.seed());
+        return existingFile().orElseGet(() -> {
+            String why = isLarge()
+                    ? "to save disk space with more than " + MODULES_NODES_MAX + " nodes"
+                    : "because this JDK has no lib/modules";
+            screen.note("sending " + Format.bytes(generatedBytes()) + " of random data " + why
+                    + "; choose a file with --file");
+            return workspace.generate(generatedBytes(), options.seed());
         });
     }
 

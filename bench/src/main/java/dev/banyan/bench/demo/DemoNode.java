@@ -33,7 +33,7 @@ final class DemoNode {
 
     /** Its name in the story. */
     String city() {
-        return place.city().name();
+        return place.label();
     }
 
     Group group() {

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * What the user wants to see.
  *
- * @param nodes nodes, the source included; 2..64
+ * @param nodes nodes, the source included; 2..250
  * @param kills interior nodes to kill while the file is on its way; 0..nodes-2, so that a receiver survives
- * @param file what to send; empty for the running JDK's {@code lib/modules}
+ * @param file what to send; empty for the running JDK's {@code lib/modules}, or for random data in a large demo
  * @param directory where the copies go meanwhile
  * @param seed decides about places and victims
  * @param fanOut most children of a node; 1..16
@@ -28,7 +28,7 @@ public record DemoOptions(
         Duration timeout,
         boolean keep) {
     private static final int NODES_MIN = 2;
-    private static final int NODES_MAX = 64;
+    private static final int NODES_MAX = 250;
     private static final int FAN_OUT_MAX = 16;
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
 

@@ -41,13 +41,13 @@ final class DemoSettings {
                 .with("banyan.tree.fan-out", options.fanOut());
     }
 
-    /** The node that founds the cluster, sends the file and is the root of the tree. */
+    /** The only core node, which sends the file and is the root of the tree. */
     OverlaySettings ofSource(Location place) {
         return common.withName(place.node()).withSeeds(List.of()).with("banyan.tree.root-preference", 1);
     }
 
-    /** @param seed the control address of the source */
+    /** @param seed the link address of the source */
     OverlaySettings ofReceiver(Location place, String seed) {
-        return common.withName(place.node()).withSeeds(List.of(seed));
+        return common.withName(place.node()).with("banyan.role", "edge").with("banyan.edge-seeds", List.of(seed));
     }
 }

@@ -16,11 +16,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.stream.Collectors;
 
 /** One file on its way from the source to all others, and the kills meanwhile. */
 final class DemoTransfer {
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+
+    /** Each look asks every node. With more nodes than this, looks are rarer in proportion, and leave the CPUs to the transfer. */
+    private static final int NODES_PER_LOOK = 50;
 
     private final List<DemoNode> nodes;
     private final KillPlan kills;
@@ -110,7 +112,7 @@ final class DemoTransfer {
             if (kills.due(fraction)) {
                 killOne(fraction, killing);
             } else {
-                wait.pause(LOOK_EVERY);
+                wait.pause(LOOK_EVERY.multipliedBy(1 + nodes.size() / NODES_PER_LOOK));
             }
         }
     }
@@ -177,13 +179,13 @@ final class DemoTransfer {
     static String account(TransferResult result, List<DemoNode> nodes) {
         TreeMap<String, String> cities = new TreeMap<>();
         nodes.forEach(node -> cities.put(node.name(), node.city()));
-        String missing = result.missing().stream()
+        List<String> missing = result.missing().stream()
                 .map(member -> cities.getOrDefault(member.member(), member.member()) + " "
                         + member.outcome().name().toLowerCase(Locale.ROOT)
                         + (member.detail().isEmpty() ? "" : " (" + member.detail() + ")"))
-                .collect(Collectors.joining(", "));
+                .toList();
         return result.verified() + " of " + result.members().size() + " recipients verified the file"
-                + (missing.isEmpty() ? "" : "; " + missing);
+                + (missing.isEmpty() ? "" : "; " + Names.some(missing, Names.IN_A_RESULT));
     }
 
     private List<DemoNode> living() {

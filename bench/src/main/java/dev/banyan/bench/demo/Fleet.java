@@ -42,7 +42,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Starts all nodes, the source first, and lets them join the group.
+     * Starts the source as a core node and then the others as edge nodes, and lets them join the group.
      *
      * @param places of the nodes; the first is the source's
      * @param joined told of each node as soon as it has its place, on any thread, perhaps several at once
@@ -64,7 +64,7 @@ final class Fleet implements AutoCloseable {
         nodes.put(sourcePlace, join(source, sourcePlace, workspace, joined));
         Map<Location, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
         for (Location place : places.subList(1, places.size())) {
-            CompletableFuture<Overlay> start = startLater(settings.ofReceiver(place, source.controlAddress()));
+            CompletableFuture<Overlay> start = startLater(settings.ofReceiver(place, source.dataAddress()));
             starts.put(place, start);
             nodes.put(place, start.thenCompose(overlay -> join(overlay, place, workspace, joined)));
         }

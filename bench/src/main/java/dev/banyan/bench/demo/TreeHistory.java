@@ -47,7 +47,7 @@ final class TreeHistory {
     TreeHistory(Iterable<Location> places, Screen screen) {
         this.screen = screen;
         places.forEach(place -> {
-            cities.put(place.node(), place.city().name());
+            cities.put(place.node(), place.label());
             lives.put(place.node(), new Life());
         });
     }

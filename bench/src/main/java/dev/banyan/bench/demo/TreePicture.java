@@ -4,13 +4,21 @@ import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.TreeDrawing;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
-/** The tree as text: a line per node with its city, the round trip to its parent and its children. */
+/**
+ * The tree as text: a line per node with its city, the round trip to its parent and its children. Of a large tree, only the top is drawn.
+ */
 final class TreePicture {
+    /** About one screen. */
+    private static final int LINES_MAX = 32;
+
     private final ObservedTree tree;
+    /** The nodes whose children are drawn. */
+    private final Set<String> expanded = new HashSet<>();
 
     private TreePicture(ObservedTree tree) {
         this.tree = tree;
@@ -19,29 +27,78 @@ final class TreePicture {
     /** The lines of the picture; nodes whose way to the source is unknown stand in the last one. */
     static List<String> draw(ObservedTree tree, List<DemoNode> living, boolean unicode) {
         TreePicture picture = new TreePicture(tree);
-        TreeDrawing drawing = new TreeDrawing(unicode, picture::childrenOf, picture::row);
-        tree.node(tree.source()).ifPresent(source -> drawing.add(source.name()));
+        int drawn = picture.expandFromTheTop();
+        TreeDrawing drawing = new TreeDrawing(unicode, picture::drawnChildrenOf, picture::row);
+        drawing.add(tree.source());
         List<String> text = new ArrayList<>(drawing.text());
-        Map<String, String> cities = new LinkedHashMap<>();
-        living.forEach(node -> cities.put(node.name(), node.city()));
-        List<String> apart =
-                drawing.missing(cities.keySet()).stream().map(cities::get).toList();
+        List<String> apart = new ArrayList<>();
+        int depth = 0;
+        for (DemoNode node : living) {
+            Optional<List<DemoNode>> path = tree.pathFromSource(node.name());
+            if (path.isPresent()) {
+                depth = Math.max(depth, path.get().size() - 1);
+            } else {
+                apart.add(node.city());
+            }
+        }
+        int connected = living.size() - apart.size();
+        if (drawn < connected) {
+            text.add(drawn + " of " + connected + " nodes are shown; the farthest is " + depth
+                    + " hops from the source");
+        }
         if (!apart.isEmpty()) {
-            text.add("not connected to the source: " + String.join(", ", apart));
+            text.add("not connected to the source: " + Names.some(apart, Names.IN_A_RESULT));
         }
         return text;
     }
 
+    /** Level by level, and all children of a node or none. @return the number of nodes to draw */
+    private int expandFromTheTop() {
+        List<String> drawn = new ArrayList<>(List.of(tree.source()));
+        for (int i = 0; i < drawn.size(); i++) {
+            List<String> children = childrenOf(drawn.get(i));
+            if (drawn.size() + children.size() > LINES_MAX) {
+                break;
+            }
+            expanded.add(drawn.get(i));
+            drawn.addAll(children);
+        }
+        return drawn.size();
+    }
+
+    /** The source is left out: if it names a parent, the tree would be a cycle. */
     private List<String> childrenOf(String node) {
-        return tree.childrenOf(node).stream().map(DemoNode::name).toList();
+        return tree.childrenOf(node).stream()
+                .map(DemoNode::name)
+                .filter(child -> !child.equals(tree.source()))
+                .toList();
+    }
+
+    private List<String> drawnChildrenOf(String node) {
+        return expanded.contains(node) ? childrenOf(node) : List.of();
+    }
+
+    private int descendantsOf(String node) {
+        return childrenOf(node).stream()
+                .mapToInt(child -> 1 + descendantsOf(child))
+                .sum();
     }
 
     private TreeDrawing.Row row(String node) {
-        int children = tree.childrenOf(node).size();
         return new TreeDrawing.Row(
                 tree.node(node).map(DemoNode::city).orElse(node),
                 List.of(node.equals(tree.source()) ? "source" : roundTrip(node)),
-                children == 0 ? "" : Format.count(children, "child", "children"));
+                remark(node));
+    }
+
+    private String remark(String node) {
+        int children = childrenOf(node).size();
+        if (children == 0) {
+            return "";
+        }
+        return expanded.contains(node)
+                ? Format.count(children, "child", "children")
+                : "+" + descendantsOf(node) + " below";
     }
 
     private String roundTrip(String node) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Judges a delivery by what is on disk, and says so. */
@@ -40,9 +39,14 @@ final class Verdict {
         Map<String, String> faults = Copies.faults(copies(survivors, delivery.transfer(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
         problems.addAll(unrepaired);
-        for (DemoNode node : survivors) {
-            Optional.ofNullable(faults.get(node.name()))
-                    .ifPresent(fault -> problems.add(node.city() + " " + fault + reason(node, delivery.transfer())));
+        survivors.stream()
+                .filter(node -> faults.containsKey(node.name()))
+                .limit(Names.IN_A_RESULT)
+                .forEach(node ->
+                        problems.add(node.city() + " " + faults.get(node.name()) + reason(node, delivery.transfer())));
+        if (faults.size() > Names.IN_A_RESULT) {
+            problems.add(Format.count(faults.size() - Names.IN_A_RESULT, "more survivor has", "more survivors have")
+                    + " no correct copy");
         }
         DemoReport report = report(delivery, survivors, survivors.size() - faults.size(), fileBytes);
         tell(report, delivery, sha256, problems);

@@ -89,7 +89,7 @@ final class Waits {
             if (!over && lookedNanos - toldNanos >= TELL_EVERY.toNanos()) {
                 toldNanos = lookedNanos;
                 double others = othersShare.getAsDouble();
-                screen.note("still " + lacking + ": " + someOf(nodes)
+                screen.note("still " + lacking + ": " + Names.some(nodes, NAMED_MAX)
                         + (others < MUCH ? "" : "; " + busy(others) + ", which slows the demo down"));
             }
             return over;
@@ -98,7 +98,8 @@ final class Waits {
         /** Why the wait was given up, and what the user can do; only after {@link #over} said so. */
         String failure(String lacking, List<String> nodes) {
             return lacking + " after "
-                    + Duration.ofNanos(lookedNanos - beginNanos).toSeconds() + " s: " + String.join(", ", nodes) + "; "
+                    + Duration.ofNanos(lookedNanos - beginNanos).toSeconds() + " s: "
+                    + Names.some(nodes, Names.IN_A_RESULT) + "; "
                     + reason();
         }
 
@@ -124,13 +125,6 @@ final class Waits {
          */
         void pause(Duration time) {
             deadline.pause(time);
-        }
-
-        private String someOf(List<String> nodes) {
-            return nodes.size() <= NAMED_MAX
-                    ? String.join(", ", nodes)
-                    : String.join(", ", nodes.subList(0, NAMED_MAX - 1)) + " and " + (nodes.size() - NAMED_MAX + 1)
-                            + " more";
         }
 
         private String busy(double others) {

@@ -97,8 +97,8 @@ class DemoCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--nodes,1,--nodes must be between 2 and 64",
-        "--nodes,65,--nodes must be between 2 and 64",
+        "--nodes,1,--nodes must be between 2 and 250",
+        "--nodes,251,--nodes must be between 2 and 250",
         "--kill,-1,--kill must be between 0 and 14",
         "--kill,15,--kill must be between 0 and 14",
         "--fan-out,0,--fan-out must be between 1 and 16",

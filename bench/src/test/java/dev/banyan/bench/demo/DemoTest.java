@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ class DemoTest {
     private Path temporary;
 
     private final FakeWorld world = new FakeWorld();
+    private int nodes = NODES;
     private Duration standstill = Waits.STANDSTILL;
     private final RecordingScreen screen = new RecordingScreen();
     private Path file;
@@ -189,7 +191,7 @@ class DemoTest {
     }
 
     @Test
-    void theFirstNodeIsTheRootAndTheSeedOfTheOthersAndAllKnowThePlacesOfAll() {
+    void theFirstNodeIsTheRootAndTheSeedOfTheEdgeNodesAndAllKnowThePlacesOfAll() {
         run(0, 60, false);
         List<OverlaySettings> started = world.started();
 
@@ -203,9 +205,21 @@ class DemoTest {
             assertThat(settings.config().getLong("banyan.emulation.uplink")).isEqualTo(400_000_000);
             assertThat(settings.config().getObject("banyan.emulation.places")).hasSize(NODES);
         });
-        assertThat(started.subList(1, NODES))
-                .allSatisfy(settings -> assertThat(settings.config().getStringList("banyan.seed-nodes"))
-                        .containsExactly("127.0.0.1:20000"));
+        assertThat(started.subList(1, NODES)).allSatisfy(settings -> {
+            assertThat(settings.config().getString("banyan.role")).isEqualTo("edge");
+            assertThat(settings.config().getStringList("banyan.edge-seeds")).containsExactly("127.0.0.1:30000");
+        });
+    }
+
+    @Test
+    void aResultNamesOnlySomeOfManyFailedNodes() {
+        nodes = 40;
+        IntStream.range(10, 30).forEach(world::corrupts);
+
+        DemoOutcome outcome = run(0, 3600, false);
+
+        assertThat(outcome.report().verified()).isEqualTo(20);
+        assertThat(outcome.problems()).hasSize(9).last().isEqualTo("12 more survivors have no correct copy");
     }
 
     private List<String> names() {
@@ -216,7 +230,7 @@ class DemoTest {
 
     private DemoOutcome run(int kills, int seconds, boolean keep) {
         DemoOptions options = new DemoOptions(
-                NODES, kills, Optional.of(file), directory, 7, FAN_OUT, "nice", Duration.ofSeconds(seconds), keep);
+                nodes, kills, Optional.of(file), directory, 7, FAN_OUT, "nice", Duration.ofSeconds(seconds), keep);
         return new Demo(
                         options,
                         world::start,

@@ -51,7 +51,17 @@ class LocationTest {
     }
 
     @Test
-    void moreNodesThanCitiesAreRefused() {
+    void citiesAreSharedOnlyWhenAllAreTakenAndNeverWithTheSource() {
+        List<Location> places = Location.choose(table, 250, 1);
+
+        assertThat(places).extracting(Location::node).hasSize(250).doesNotHaveDuplicates();
+        assertThat(places).extracting(Location::city).containsAll(table.cities());
+        assertThat(places.subList(1, 250)).allMatch(place -> places.get(0).delayNanos(place) > 0);
+        assertThat(places.get(249).label()).isEqualTo(places.get(249).city().name() + " 2");
+    }
+
+    @Test
+    void moreThanTwoNodesPerCityAreRefused() {
         assertThatThrownBy(() -> Location.choose(table, 100_000, 1)).isInstanceOf(IllegalArgumentException.class);
     }
 }

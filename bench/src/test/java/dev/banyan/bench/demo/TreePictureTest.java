@@ -2,8 +2,10 @@ package dev.banyan.bench.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.latency.CityTable;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class TreePictureTest {
@@ -53,6 +55,29 @@ class TreePictureTest {
                 .last()
                 .isEqualTo("not connected to the source: Tokyo, Lima, New York");
         assertThat(torn.missing()).extracting(DemoNode::name).containsExactly("tokyo", "lima", "new-york");
+    }
+
+    @Test
+    void drawsTheTopOfALargeTreeAndCountsTheRest() {
+        List<DemoNode> many = Location.choose(CityTable.standard(), 250, 1).stream()
+                .map(place -> new DemoNode(place, null, null, null))
+                .toList();
+        Map<String, String> parents = new TreeMap<>();
+        for (int i = 1; i < many.size(); i++) {
+            parents.put(many.get(i).name(), many.get((i - 1) / 4).name());
+        }
+
+        List<String> lines = TreePicture.draw(Worlds.tree(many, parents), many, true);
+
+        assertThat(lines)
+                .hasSize(30)
+                .last()
+                .isEqualTo("29 of 250 nodes are shown; the farthest is 4 hops from the source");
+        assertThat(lines.stream()
+                        .filter(line -> line.endsWith(" below"))
+                        .mapToInt(line -> Integer.parseInt(line.replaceAll(".*\\+| below", "")))
+                        .sum())
+                .isEqualTo(250 - 29);
     }
 
     @Test

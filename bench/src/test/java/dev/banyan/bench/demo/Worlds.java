@@ -16,7 +16,7 @@ final class Worlds {
 
     static DemoNode node(String city) {
         City found = CityTable.standard().find(city).orElseThrow();
-        return new DemoNode(new Location(Location.slug(city), found), null, null, null);
+        return new DemoNode(new Location(city, found), null, null, null);
     }
 
     /** @param parents by node name; the first node is the root */

@@ -48,10 +48,15 @@ public final class PlacedNetwork implements EmulatedNetwork {
         return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.HIGHEST, "uplink"));
     }
 
+    /** Computed on first use, and shared by the nodes of a JVM. */
+    private static final class Cities {
+        static final LatencyMatrix MATRIX = CityTable.standard().toMatrix();
+    }
+
     private static LatencyMatrix matrix(Section section) {
         String file = section.optionalText("matrix");
         if (file.isEmpty()) {
-            return CityTable.standard().toMatrix();
+            return Cities.MATRIX;
         }
         try {
             return MatrixFile.read(Path.of(file));
