@@ -57,7 +57,7 @@ class ConsoleUnderFaultsTest {
 
     @Test
     void thePageShowsWhatTheReportsSayBeforeWhileAndAfterTwoNodesDieInATransfer() throws Exception {
-        try (ProcessFleet fleet = new ProcessFleet(directory, NODES, "link.threads = 1")) {
+        try (ProcessFleet fleet = ProcessFleet.withEdges(directory, NODES, "link.threads = 1")) {
             NodeProcess source = fleet.startAll().node("n1");
             ChromeDriver browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
             try {

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,22 +29,40 @@ final class ProcessFleet implements AutoCloseable {
      * On a machine that is busy with other tests, too, the first node is the root, who has a place keeps it until its parent is gone, and who
      * leaves waits for its children.
      *
-     * @param count nodes n1, n2, ...; all are seeds
+     * @param count core nodes n1, n2, ...; all are seeds
      * @param settings lines for every config file
      */
     ProcessFleet(Path directory, int count, String settings) throws IOException {
-        this.directory = directory;
+        this(directory, settings, coreNodes(count));
+    }
+
+    /** The same with one core node, n1, and edge nodes. It starts several times as fast, for tests in which the role does not matter. */
+    static ProcessFleet withEdges(Path directory, int count, String settings) throws IOException {
+        int port = freePorts(1).get(0);
+        List<String> roles = new ArrayList<>(List.of("link.port = " + port));
+        roles.addAll(Collections.nCopies(count - 1, "role = edge, edge-seeds = [\"127.0.0.1:" + port + "\"]"));
+        return new ProcessFleet(directory, settings, roles);
+    }
+
+    private static List<String> coreNodes(int count) {
         List<Integer> ports = freePorts(count);
         List<String> seeds =
                 ports.stream().map(port -> "\"127.0.0.1:" + port + "\"").toList();
-        for (int i = 0; i < count; i++) {
+        return ports.stream()
+                .map(port -> "seed-nodes = " + seeds + ", control.port = " + port)
+                .toList();
+    }
+
+    /** @param roles for each node, the settings by which it finds the others */
+    private ProcessFleet(Path directory, String settings, List<String> roles) throws IOException {
+        this.directory = directory;
+        for (int i = 0; i < roles.size(); i++) {
             String name = "n" + (i + 1);
             Path home = directory.resolve(name);
             nodes.put(name, new NodeProcess(name, home, """
                     banyan {
                       name = "%s"
-                      seed-nodes = [%s]
-                      control.port = %d
+                      %s
                       state-directory = "%s"
                       bulk.receive-directory = "%s"
                       pekko.cluster.seed-node-timeout = 1s
@@ -53,13 +72,7 @@ final class ProcessFleet implements AutoCloseable {
                       %s
                     }
                     """.formatted(
-                            name,
-                            String.join(", ", seeds),
-                            ports.get(i),
-                            home.resolve("state"),
-                            home.resolve("received"),
-                            i == 0 ? 1 : 0,
-                            settings)));
+                    name, roles.get(i), home.resolve("state"), home.resolve("received"), i == 0 ? 1 : 0, settings)));
         }
     }
 
