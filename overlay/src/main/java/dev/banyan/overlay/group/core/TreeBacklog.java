@@ -6,12 +6,14 @@ import dev.banyan.overlay.state.core.StateMessage;
 import java.util.ArrayDeque;
 
 /**
- * Applies back-pressure to the announcements and plans of one tree link. A new neighbour is sent those of all kept transfers, which in a
+ * Applies back-pressure to the announcements, plans and query responses of one tree link. A new neighbour is sent those of all kept transfers, which in a
  * large group is more than a link may buffer, and would delay the root's heartbeats on a slow link.
  *
  * <ul>
  *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
  *       neighbour knows a transfer before anything refers to it, and knows all offers when the first state message arrives.
+ *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a survey. Beyond that they wait, because the
+ *       responses of a whole subtree arrive at once.
  *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. Unsent parts are dropped when a newer
  *       plan replaces theirs or the transfer ends.
  * </ul>
@@ -37,10 +39,19 @@ public final class TreeBacklog {
     /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
     static final int PLANS_MAX = 512;
 
+    /** Bytes of responses that are written to a full link. A quarter of what the link tolerates by default. */
+    static final int RESPONSE_OVERFILL_BYTES = 512 << 10;
+
+    /** Messages of at most one frame each. Beyond this, the oldest is dropped, and the querying member asks again. */
+    static final int RESPONSES_MAX = 2048;
+
     private final Wire wire;
     private final ArrayDeque<Runnable> ordered = new ArrayDeque<>(0);
     /** The unsent parts of one plan per transfer, the most recent plan first. No element is empty. */
     private final ArrayDeque<ArrayDeque<TransferMessage.Plan>> plans = new ArrayDeque<>(0);
+
+    private final ArrayDeque<StateMessage.Answers> responses = new ArrayDeque<>(0);
+    private long overfillBytes;
 
     public TreeBacklog(Wire wire) {
         this.wire = wire;
@@ -65,11 +76,29 @@ public final class TreeBacklog {
 
     /** Writes a message, or queues it behind the announcements that are waiting. */
     public void send(StateMessage message) {
-        if (ordered.isEmpty()) {
+        if (message instanceof StateMessage.Answers answers && !mayWrite(answers)) {
+            responses.add(answers);
+            if (responses.size() > RESPONSES_MAX) {
+                responses.remove();
+            }
+        } else if (ordered.isEmpty()) {
             wire.write(message);
         } else {
             queue(() -> wire.write(message));
         }
+    }
+
+    private boolean mayWrite(StateMessage.Answers message) {
+        if (!responses.isEmpty() || !ordered.isEmpty()) {
+            return false;
+        }
+        overfillBytes = wire.isWritable()
+                ? 0
+                : overfillBytes
+                        + message.answers().stream()
+                                .mapToLong(StateMessage.Answer::wireBytes)
+                                .sum();
+        return overfillBytes <= RESPONSE_OVERFILL_BYTES;
     }
 
     private void queue(Runnable write) {
@@ -108,7 +137,7 @@ public final class TreeBacklog {
 
     /** Whether nothing is waiting. */
     public boolean isEmpty() {
-        return ordered.isEmpty() && plans.isEmpty();
+        return ordered.isEmpty() && responses.isEmpty() && plans.isEmpty();
     }
 
     /** Writes waiting messages while the link has room. */
@@ -122,6 +151,8 @@ public final class TreeBacklog {
     public void writeNext() {
         if (!ordered.isEmpty()) {
             ordered.remove().run();
+        } else if (!responses.isEmpty()) {
+            wire.write(responses.remove());
         } else if (!plans.isEmpty()) {
             ArrayDeque<TransferMessage.Plan> parts = plans.element();
             TransferMessage.Plan part = parts.remove();
@@ -132,9 +163,10 @@ public final class TreeBacklog {
         }
     }
 
-    /** Writes everything but plans, because the link is about to be closed in an orderly way. */
+    /** Writes everything but plans and responses, because the link is about to be closed in an orderly way. */
     public void flush() {
         plans.clear();
+        responses.clear();
         while (!ordered.isEmpty()) {
             writeNext();
         }

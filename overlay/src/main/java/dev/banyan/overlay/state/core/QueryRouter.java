@@ -1,6 +1,5 @@
 package dev.banyan.overlay.state.core;
 
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -210,10 +209,7 @@ final class QueryRouter {
         List<StateMessage.Answer> some = new ArrayList<>();
         int bytes = 0;
         for (StateMessage.Answer answer : gathered) {
-            int more = StateCore.KEY_BYTES
-                    + WireBytes.of(answer.member())
-                    + answer.value().map(value -> value.bytes().length).orElse(0)
-                    + answer.failure().map(WireBytes::of).orElse(0);
+            int more = answer.wireBytes();
             if (!some.isEmpty() && bytes + more > messageBytes) {
                 actions.send(asker.link, new StateMessage.Answers(wave.id(), wave.number(), some, false));
                 some.clear();

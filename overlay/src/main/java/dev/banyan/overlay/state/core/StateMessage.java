@@ -1,5 +1,6 @@
 package dev.banyan.overlay.state.core;
 
+import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -164,6 +165,14 @@ public sealed interface StateMessage {
         /** A response that is no failure. */
         public Answer(String member, Optional<Value> value) {
             this(member, value, Optional.empty());
+        }
+
+        /** Its approximate length in a message, in bytes. */
+        public int wireBytes() {
+            return StateCore.KEY_BYTES
+                    + WireBytes.of(member)
+                    + value.map(it -> it.bytes().length).orElse(0)
+                    + failure.map(WireBytes::of).orElse(0);
         }
     }
 

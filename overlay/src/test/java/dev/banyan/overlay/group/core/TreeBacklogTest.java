@@ -15,6 +15,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -135,6 +136,22 @@ class TreeBacklogTest {
                 .flatMap(message -> child.messageReceived(nowNanos, RELAY, (TransferMessage) message).stream())
                 .filter(CoordinatorEffect.Planned.class::isInstance)
                 .count();
+    }
+
+    @Test
+    void theResponsesOfALargeSubtreeWaitForAFullLinkInOrder() {
+        StateMessage.Answer answer = new StateMessage.Answer("m", Optional.of(new Value(new byte[16 << 10])));
+        List<StateMessage> responses = IntStream.range(0, 1000)
+                .<StateMessage>mapToObj(i -> new StateMessage.Answers(i, 0, List.of(answer), false))
+                .toList();
+        link.unsentBytes = UNSENT_LIMIT;
+
+        responses.forEach(backlog::send);
+        assertThat(link.written).hasSizeBetween(1, TreeBacklog.RESPONSE_OVERFILL_BYTES / (16 << 10));
+
+        link.unsentBytes = 0;
+        backlog.resume();
+        assertThat(link.written).isEqualTo(responses);
     }
 
     @Test
