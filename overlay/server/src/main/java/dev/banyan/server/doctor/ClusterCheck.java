@@ -92,7 +92,16 @@ final class ClusterCheck {
         return loopback;
     }
 
-    private static boolean isLoopback(String host) {
+    /** Whether the host is known not to be a loopback address. */
+    static boolean isRemote(String host) {
+        try {
+            return !InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    static boolean isLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {
@@ -100,7 +109,7 @@ final class ClusterCheck {
         }
     }
 
-    private static String hostOf(String address) {
+    static String hostOf(String address) {
         return address.substring(0, address.lastIndexOf(':'));
     }
 

@@ -1,6 +1,7 @@
 package dev.banyan.server.doctor;
 
 import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.node.Exposure;
@@ -54,8 +55,14 @@ public final class Doctor {
 
     static List<Finding> examine(OverlaySettings asked, Optional<NodeStatus> running, Machine machine) {
         Doctor doctor = new Doctor(machine);
-        doctor.examineAll(asked, running);
+        doctor.examineAll(running.map(status -> inRoleOf(status, asked)).orElse(asked), running);
         return List.copyOf(doctor.findings);
+    }
+
+    /** 'banyan node --role' and '--edge-seed' override the file. */
+    private static OverlaySettings inRoleOf(NodeStatus running, OverlaySettings configured) {
+        boolean isEdge = NodeRole.EDGE.text().equals(running.role());
+        return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;
     }
 
     private void examineAll(OverlaySettings asked, Optional<NodeStatus> running) {
@@ -71,14 +78,21 @@ public final class Doctor {
             return;
         }
         boolean certified = certificate(banyan, settings);
-        boolean controlHost = host("banyan.control", settings.control());
-        boolean linkHost = host("banyan.link", settings.link().listen());
+        boolean isEdge = settings.edge().isEdge();
+        boolean controlHost = isEdge || host("banyan.control", settings.control());
+        boolean linkHost = !settings.edge().inbound()
+                || host("banyan.link", settings.link().listen());
         boolean hosts = controlHost && linkHost;
         directories(banyan, settings);
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
-        if (certified && hosts) {
+        if (certified && hosts && isEdge) {
+            boolean hasParent = running.filter(status ->
+                            status.place().attached() && status.place().parent() != null)
+                    .isPresent();
+            findings.addAll(EdgeCheck.run(asked, settings, hasParent, machine));
+        } else if (certified && hosts) {
             findings.addAll(new ClusterCheck(asked, settings, running, machine).run(free));
         }
     }
@@ -168,8 +182,8 @@ public final class Doctor {
     private boolean ports(NodeSettings settings, AdminSettings admin) {
         ListenSettings control = settings.control();
         ListenSettings link = settings.link().listen();
-        boolean controlFree = port("banyan.control.port", control.host(), control.port());
-        boolean linkFree = port("banyan.link.port", link.host(), link.port());
+        boolean controlFree = settings.edge().isEdge() || port("banyan.control.port", control.host(), control.port());
+        boolean linkFree = !settings.edge().inbound() || port("banyan.link.port", link.host(), link.port());
         boolean adminFree = port("banyan.admin.port", admin.host(), admin.port());
         return controlFree && linkFree && adminFree;
     }

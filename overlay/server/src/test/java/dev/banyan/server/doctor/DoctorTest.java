@@ -109,6 +109,34 @@ class DoctorTest {
     }
 
     @Test
+    void saysNothingOfAnEdgeThatItsSeedAdmitsWhateverItsControlSettings() {
+        OverlaySettings edge = settings().withEdgeSeeds(List.of(other.dataAddress()));
+
+        assertThat(examine(
+                        edge.with("banyan.control.host", "0.0.0.0").with("banyan.control.advertised-host", "unused")))
+                .isEmpty();
+    }
+
+    @Test
+    void namesAnEdgeSeedOfAnotherCluster() {
+        onlyProblem(settings().withEdgeSeeds(List.of(other.dataAddress())).with("banyan.cluster", "else"), "seeds")
+                .contains(other.dataAddress() + " (banyan.edge-seeds) cannot admit this node", "else");
+    }
+
+    @Test
+    void anEdgeSeedThatIsDownIsOnlyANoteWhileAnotherResponds() throws IOException {
+        String down;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            down = "127.0.0.1:" + socket.getLocalPort();
+        }
+
+        onlyProblem(settings().withEdgeSeeds(List.of(down)), "seeds").contains(down, "refuses connections");
+        assertThat(examine(settings().withEdgeSeeds(List.of(down, other.dataAddress()))))
+                .singleElement()
+                .matches(finding -> !finding.problem());
+    }
+
+    @Test
     void namesAWrongSetting() {
         onlyProblem(settings().with("banyan.link.threads", 0), "configuration").contains("banyan.link.threads", "0");
     }
