@@ -220,6 +220,7 @@ public final class GroupSession<F extends GroupFeatures> {
             failed = true;
             decided.set(true);
             stopActors();
+            control.edges().treeChanged(new TreeEvent.Left());
             owner.failed(cause);
         }
 

@@ -3,18 +3,20 @@ package dev.banyan.overlay.link;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Stops accepting connections while the event loops are too busy to register those already accepted. Further connections then wait in the
- * kernel's backlog, where they use no file descriptor. A handler of the listening channel.
+ * kernel's backlog, where they use no file descriptor. A handler of the listening channel, confined to its event loop.
  */
 final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     private static final int UNREGISTERED_MAX = 8;
+    private static final long PAUSE_MILLIS = 2;
 
     private final LinkCounters counters;
-    private final AtomicInteger unregistered = new AtomicInteger();
+    private final List<Channel> unregistered = new ArrayList<>();
 
     AcceptThrottle(LinkCounters counters) {
         this.counters = counters;
@@ -23,22 +25,20 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         counters.socketOpened();
-        if (unregistered.incrementAndGet() >= UNREGISTERED_MAX) {
-            context.channel().config().setAutoRead(false);
-        }
+        unregistered.add((Channel) accepted);
         context.fireChannelRead(accepted);
+        if (context.channel().config().isAutoRead()) {
+            adjust(context.channel());
+        }
     }
 
-    /** Called on the event loop of an accepted connection when it has been registered there. */
-    void registered(Channel accepted) {
-        accepted.closeFuture().addListener(closed -> counters.socketClosed());
-        if (unregistered.getAndDecrement() >= UNREGISTERED_MAX) {
-            Channel server = accepted.parent();
-            try {
-                // On its loop, so that this cannot overtake the pause.
-                server.eventLoop().execute(() -> server.config().setAutoRead(true));
-            } catch (RejectedExecutionException e) {
-                // The node is stopping, and accepts nothing any more.
+    private void adjust(Channel server) {
+        unregistered.removeIf(channel -> channel.isRegistered() || !channel.isOpen());
+        boolean pause = unregistered.size() >= UNREGISTERED_MAX;
+        if (server.isOpen()) {
+            server.config().setAutoRead(!pause);
+            if (pause) {
+                var unused = server.eventLoop().schedule(() -> adjust(server), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
     }

@@ -25,7 +25,10 @@ final class FaultLog {
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
 
     /** Safe for use by any thread. */
-    void log(long nowNanos, String peer, LinkReason reason, String detail) {
+    void log(long nowNanos, String remote, LinkReason reason, String cause) {
+        // Both may quote what a peer has sent.
+        String peer = Texts.printable(remote);
+        String detail = Texts.printable(cause);
         long repeats = due(nowNanos, new Key(peer, reason));
         if (repeats == 0) {
             LOG.warn("link with {}: {}: {}", peer, reason, detail);

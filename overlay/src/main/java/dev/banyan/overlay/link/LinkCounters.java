@@ -94,15 +94,16 @@ public final class LinkCounters {
     /** Counts a socket until it is closed. The channel must be registered with an event loop. */
     void countSocket(Channel channel) {
         socketOpened();
-        channel.closeFuture().addListener(closed -> socketClosed());
+        countUntilClosed(channel);
     }
 
     void socketOpened() {
         socketsMax.accumulateAndGet(sockets.incrementAndGet(), Math::max);
     }
 
-    void socketClosed() {
-        sockets.decrementAndGet();
+    /** Follows {@link #socketOpened} for an accepted socket, once it is registered. */
+    void countUntilClosed(Channel channel) {
+        channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
     }
 
     /** Connections that came in. */

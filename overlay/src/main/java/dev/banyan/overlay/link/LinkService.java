@@ -123,14 +123,13 @@ public final class LinkService implements AutoCloseable {
     private Channel bind() {
         ListenSettings listen = runtime.settings().listen();
         InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
-        AcceptThrottle throttle = new AcceptThrottle(runtime.counters());
         ChannelFuture bound = transport
                 .server()
-                .handler(throttle)
+                .handler(new AcceptThrottle(runtime.counters()))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        throttle.registered(channel);
+                        runtime.counters().countUntilClosed(channel);
                         admit(channel);
                     }
                 })

@@ -63,6 +63,7 @@ final class MailLinks {
     private final Alarm wake;
     private final Map<Integer, Link> open = new HashMap<>();
     private boolean oversizeLogged;
+    private boolean stopped;
 
     /** @param limit maximum number of links */
     MailLinks(LinkService service, int limit, LongSupplier clock, Receiver receiver) {
@@ -112,6 +113,7 @@ final class MailLinks {
 
     /** Cancels the timer. The link service closes the links. */
     void stop() {
+        stopped = true;
         wake.cancel();
     }
 
@@ -216,6 +218,9 @@ final class MailLinks {
         public void closed(LinkEnd end) {
             later(() -> {
                 open.remove(number);
+                if (stopped) {
+                    return;
+                }
                 pool.closed(clock.getAsLong(), number);
                 wake.at(pool.nextWakeNanos());
                 address.ifPresent(asked -> receiver.unreachable(asked, end));

@@ -223,7 +223,7 @@ public final class MailService {
             String address = seed.address();
             seed.name()
                     .ifPresentOrElse(
-                            name -> links.send(NodeId.edge(name, 0, address), () -> Optional.of(address), frame),
+                            name -> links.send(seeds.nodeAt(name, address), () -> Optional.of(address), frame),
                             () -> links.send(address, frame));
         }
 

@@ -52,7 +52,8 @@ public final class Exposure {
         }
         if (settings.edge().inbound()) {
             check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
-        } else if (!insecure && !encrypted) {
+        }
+        if (settings.edge().isEdge() && !insecure && !encrypted) {
             requireLocalSeeds(banyan, settings.edge().seeds());
         }
         check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN);
@@ -67,16 +68,25 @@ public final class Exposure {
         }
     }
 
-    /** A node that listens on no port would otherwise send unencrypted traffic over a network without its operator's consent. */
+    /** An edge node needs no reachable port, so it would otherwise send unencrypted traffic over a network without its operator's consent. */
     private static void requireLocalSeeds(Section banyan, List<String> seeds) {
         for (String seed : seeds) {
-            if (!isLocal(seed)) {
+            if (!resolvesToLoopback(seed)) {
                 throw banyan.bad(
                         "edge-seeds",
                         "must be loopback addresses unless banyan.security allows others, was '" + seed
                                 + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
                                 + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
             }
+        }
+    }
+
+    private static boolean resolvesToLoopback(String address) {
+        try {
+            return InetAddress.getByName(DataAddress.parse(address).getHostString())
+                    .isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
         }
     }
 

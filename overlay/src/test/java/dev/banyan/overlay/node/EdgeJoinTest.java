@@ -99,6 +99,7 @@ class EdgeJoinTest {
         assertRejected(core.with("banyan.role", "leaf"), "banyan.role", "'leaf'");
         assertRejected(core.with("banyan.role", "edge"), "banyan.edge-seeds", "must not be empty");
         assertRejected(core.with("banyan.link.inbound", false), "banyan.link.inbound", "banyan.role = edge");
+        assertRejected(edge("a", "192.0.2.1:7360"), "banyan.edge-seeds", "not encrypted");
         assertRejected(edge("a", "no-port"), "banyan.edge-seeds", "'no-port'");
         assertRejected(
                 edge("a", "192.0.2.1:7360").with("banyan.link.inbound", false), "banyan.edge-seeds", "not encrypted");

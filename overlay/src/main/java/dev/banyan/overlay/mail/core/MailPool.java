@@ -185,22 +185,22 @@ public final class MailPool<M> {
                 .count();
     }
 
-    /** Whether there is a slot for one more link; evicts a link if the pool has {@code size} links or more. */
+    /** Evicts unused links until the pool has fewer than {@code size}, and returns whether it has. */
     private boolean makeRoom(long nowNanos, int size, long regularInUseNanos) {
-        if (slots.size() < size) {
-            return true;
-        }
-        Slot victim = null;
-        for (Slot slot : slots.values()) {
-            boolean unused = nowNanos - slot.usedNanos >= (isRegular(slot) ? regularInUseNanos : IN_USE_NANOS);
-            if (slot.open && unused && (victim == null || isLessUseful(slot, victim))) {
-                victim = slot;
+        while (slots.size() >= size) {
+            Slot victim = null;
+            for (Slot slot : slots.values()) {
+                boolean unused = nowNanos - slot.usedNanos >= (isRegular(slot) ? regularInUseNanos : IN_USE_NANOS);
+                if (slot.open && unused && (victim == null || isLessUseful(slot, victim))) {
+                    victim = slot;
+                }
             }
-        }
-        if (victim != null) {
+            if (victim == null) {
+                return false;
+            }
             close(victim, "the pool of mail links is full");
         }
-        return victim != null;
+        return true;
     }
 
     private boolean isRegular(Slot slot) {
@@ -218,9 +218,8 @@ public final class MailPool<M> {
      */
     public OptionalInt offered(long nowNanos, NodeId peer) {
         Slot former = routes.get(Route.to(peer));
-        if (former != null && former.open && (former.address.isEmpty() || isEarlier(former.peer, peer))) {
-            // The peer has abandoned that link, or has restarted.
-            close(former, "superseded by a newer link");
+        if (former != null && former.open && isEarlier(former.peer, peer)) {
+            close(former, "the peer has restarted");
         }
         if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), IN_REGULAR_USE_NANOS)) {
             return OptionalInt.empty();
@@ -275,8 +274,14 @@ public final class MailPool<M> {
             slot.received = Math.min(REGULAR_MESSAGES, slot.received + 1);
             slot.usedNanos = nowNanos;
             slot.receivedNanos = nowNanos;
-            // If both nodes dialled at once, the other link may have been closed since.
-            adopt(slot, Route.to(slot.peer));
+            // Of two links to a peer, the other one may have been closed since, or abandoned by the peer that dialled
+            // both.
+            Route route = Route.to(slot.peer);
+            Slot current = routes.get(route);
+            if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {
+                routes.remove(route);
+            }
+            adopt(slot, route);
         }
     }
 

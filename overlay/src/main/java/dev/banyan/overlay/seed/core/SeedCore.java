@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Time is monotonic and never decreases.
  */
 public final class SeedCore {
-    /** Executes the core's effects. Must not call the core. */
+    /** Executes the core's effects. Must not pass input to the core. */
     public interface Actions {
         /** Sends a request. For a configured seed, {@link SeedCore#unreachable} reports a failure to connect. */
         void ask(SeedAddress seed, SeedMessage message);
@@ -187,6 +187,15 @@ public final class SeedCore {
         return obstacles.refusal();
     }
 
+    /** Returns the identity under which a node of that name and link address is reached; its incarnation is unknown. */
+    public NodeId nodeAt(String name, String address) {
+        return cores().stream()
+                .filter(core -> core.name().equals(name) && core.linkAddress().equals(address))
+                .map(core -> new NodeId(name, 0, core.controlAddress()))
+                .findFirst()
+                .orElseGet(() -> NodeId.edge(name, 0, address));
+    }
+
     /** Returns the link address of a core node, if it is known. */
     public Optional<String> linkAddressOf(NodeId core) {
         return cores().stream()
@@ -206,7 +215,8 @@ public final class SeedCore {
                 active ? unlessConfigured(remembered.addresses().stream()).toList() : List.of();
         for (SeedAddress seed : search.takeDue(nowNanos, first, others)) {
             search.asked(++sequence, seed.address());
-            List<NodeId> members = search.isRoot() ? limited(search.contacts().stream()) : List.of();
+            List<NodeId> members =
+                    search.isRoot() ? limited(search.contacts().stream().filter(SeedMessage::canName)) : List.of();
             actions.ask(
                     seed,
                     new SeedMessage.Introduce(sequence, group, search.self().incarnation(), search.isRoot(), members));
@@ -214,9 +224,7 @@ public final class SeedCore {
     }
 
     private List<SeedAddress> seedsAndCores() {
-        Stream<SeedAddress> cores = cores().stream()
-                .filter(core -> !core.name().isBlank())
-                .map(core -> SeedAddress.of(core.name(), core.linkAddress()));
+        Stream<SeedAddress> cores = cores().stream().map(core -> SeedAddress.of(core.name(), core.linkAddress()));
         return Stream.concat(seeds.stream().map(SeedAddress::configured), unlessConfigured(cores))
                 .toList();
     }
@@ -247,7 +255,9 @@ public final class SeedCore {
         if (own != null) {
             members.addAll(own.contacts());
         }
-        members.removeIf(member -> !member.isDialable() || member.name().equals(from.name()));
+        members.removeIf(member -> !member.isDialable()
+                || !SeedMessage.canName(member)
+                || member.name().equals(from.name()));
         actions.respond(from, new SeedMessage.Introduction(request.sequence(), limited(members.stream()), cores()));
         if (from.isDialable()) {
             post(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
@@ -277,7 +287,10 @@ public final class SeedCore {
     }
 
     private List<CoreCluster.Core> cores() {
-        return cluster.map(known -> limited(known.cores().stream())).orElse(namedCores);
+        return cluster.map(known -> limited(known.cores().stream()
+                        .filter(core -> Stream.of(core.name(), core.controlAddress(), core.linkAddress())
+                                .allMatch(SeedMessage.TEXT.asMatchPredicate()))))
+                .orElse(namedCores);
     }
 
     private static <T> List<T> limited(Stream<T> all) {

@@ -4,11 +4,15 @@ import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The messages between a node that looks for a group and a seed. Every node can act as a seed. Constructors reject values beyond the bounds. */
 public sealed interface SeedMessage {
     /** Maximum length of each list in a message. */
     int LIST_MAX = 64;
+
+    /** The names and addresses that a seed stores and repeats: printable ASCII, and short enough that its responses fit a frame. */
+    Pattern TEXT = Pattern.compile("[!-~]{1,200}");
 
     /**
      * Asks for members of a group. A root also announces its tree this way.
@@ -25,6 +29,7 @@ public sealed interface SeedMessage {
                 throw new IllegalArgumentException("invalid group name or incarnation");
             }
             members = bounded(members);
+            members.forEach(member -> requireText(member.name(), member.address()));
         }
     }
 
@@ -40,7 +45,9 @@ public sealed interface SeedMessage {
     record Introduction(long sequence, List<NodeId> members, List<CoreCluster.Core> cores) implements SeedMessage {
         public Introduction {
             members = bounded(members);
+            members.forEach(member -> requireText(member.name(), member.address()));
             cores = bounded(cores);
+            cores.forEach(core -> requireText(core.name(), core.controlAddress(), core.linkAddress()));
         }
     }
 
@@ -56,6 +63,20 @@ public sealed interface SeedMessage {
         public RetryLater {
             reason = reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))
                     .replaceAll("\\p{Cc}", "?");
+        }
+    }
+
+    /** Whether a message can name that node. */
+    static boolean canName(NodeId node) {
+        return TEXT.matcher(node.name()).matches()
+                && TEXT.matcher(node.address()).matches();
+    }
+
+    private static void requireText(String... texts) {
+        for (String text : texts) {
+            if (!TEXT.matcher(text).matches()) {
+                throw new IllegalArgumentException("a name or address must be 1 to 200 printable ASCII characters");
+            }
         }
     }
 

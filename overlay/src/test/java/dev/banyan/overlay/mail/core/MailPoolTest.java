@@ -143,6 +143,19 @@ class MailPoolTest {
     }
 
     @Test
+    void aPeerThatHasDialledTwiceIsAnsweredOnTheLinkThatItUses() {
+        int first = accept(peer(1)).orElseThrow();
+        int second = accept(peer(1)).orElseThrow();
+        assertThat(open).containsOnlyKeys(first, second);
+
+        open.put(first, peer(99));
+        pool.received(now, second);
+        send(peer(1), "response");
+
+        assertThat(written).containsExactly("p1:response");
+    }
+
+    @Test
     void aRestartedPeerReplacesItsStaleLink() {
         send(peer(1), "a");
         completeDials();

@@ -118,6 +118,15 @@ class SeedCoreTest {
     }
 
     @Test
+    void aNodeWithAnUnprintableAddressIsNeverNamed() {
+        SeedCore seed = coreNode();
+        seed.received(now, NodeId.edge("odd", 1, "two words:1"), newcomer());
+        seed.received(now, edge(1), newcomer());
+
+        assertThat(((SeedMessage.Introduction) responses.get(1)).members()).isEmpty();
+    }
+
+    @Test
     void aThousandSimultaneousNewcomersAreSpreadOverTenSeconds() {
         SeedCore seed = coreNode();
         IntStream.range(0, 1000).forEach(i -> seed.received(now, edge(i), newcomer()));
