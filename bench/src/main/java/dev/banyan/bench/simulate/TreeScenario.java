@@ -93,6 +93,8 @@ public final class TreeScenario {
 
     private Config config() {
         Config ofProtocol = ConfigFactory.defaultReference()
+                // The scenario measures a tree that is in use, but computes its deliveries instead of sending data.
+                .withValue("banyan.tree.attach.idle-after", ConfigValueFactory.fromAnyRef("0s"))
                 .withValue(
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));

@@ -25,7 +25,6 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     private static final int COUNTED_BYTES = SimWire.FRAME_BYTES + COUNTED.wireBytes();
 
     private final SimGroup group;
-    private final double beaconsPerSecond;
     private final long timeoutNanos;
     /** By who sends them: the root, and whoever gets beacons as messages. */
     private final TreeMap<NodeId, RootHeartbeatStream> streams = new TreeMap<>();
@@ -34,9 +33,14 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     /** Nodes to whom the beacon at hand was news, by index: none passes a beacon on twice, so a cycle of parents ends it. */
     private final TreeSet<Integer> visited = new TreeSet<>();
 
+    /** The beacons per second that are counted for each node that hears a stream, by index. */
+    private final TreeMap<Integer, Double> counted = new TreeMap<>();
+
+    /** The rate of the sender of the current beacon. */
+    private double perSecond;
+
     RootHeartbeatWave(SimGroup group, AttachSettings settings) {
         this.group = group;
-        this.beaconsPerSecond = SECOND_NANOS / settings.beaconInterval().toNanos();
         this.timeoutNanos = settings.beaconTimeout().toNanos();
     }
 
@@ -54,17 +58,18 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         }
         RootHeartbeatStream stream = streams.computeIfAbsent(from, f -> new RootHeartbeatStream());
         if (stream.sent(beacon.number(), group.simulation().nowNanos())) {
-            watch(from, stream);
+            watch(from, stream, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
+        perSecond = SECOND_NANOS / sender.attachment().heartbeatIntervalNanos();
         tell(sender, child, SimNames.index(child), stream);
         tellWaiting(stream);
     }
 
     /** Ends the stream in time if this was its last beacon: those that hear it have to notice. */
-    private void watch(NodeId from, RootHeartbeatStream stream) {
+    private void watch(NodeId from, RootHeartbeatStream stream, long slackNanos) {
         long sentNanos = stream.atNanos();
-        group.simulation().at(sentNanos + timeoutNanos, "silence of " + from, () -> {
+        group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {
             if (stream.atNanos() == sentNanos) {
                 streams.remove(from, stream);
                 group.alive().stream()
@@ -116,10 +121,14 @@ final class RootHeartbeatWave implements SimTree.Beacons {
             return false;
         }
         boolean heardBefore = node.attachment().stream() != null;
-        if (node.hear(stream, from)) {
-            if (!heardBefore) {
-                count(from, node, beaconsPerSecond);
-            }
+        boolean news = node.hear(stream, from);
+        double before = heardBefore ? counted.getOrDefault(index, 0.0) : 0;
+        if (node.attachment().stream() == stream && perSecond != before) {
+            counted.put(index, perSecond);
+            count(from, node, perSecond - before);
+            news = true;
+        }
+        if (news) {
             visited.add(index);
             group.simulation().wakeChanged(index);
             tellPeers(node, stream);
@@ -145,7 +154,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         if (carrier == null) {
             return;
         }
-        count(carrier, node, -beaconsPerSecond);
+        count(carrier, node, -counted.getOrDefault(node.index(), 0.0));
         group.simulation().wakeChanged(node.index());
         node.forEachTreePeer((peer, index) -> {
             SimNode child = group.nodeAt(index);

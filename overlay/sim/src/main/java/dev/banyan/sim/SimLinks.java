@@ -5,6 +5,7 @@ import dev.banyan.overlay.link.LivenessSettings;
 import dev.banyan.tree.sim.SimEffect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ final class SimLinks {
     /** Whether links may have begun or ceased to rest since they were counted. */
     private boolean restChanged;
 
-    private int countedResting;
+    private double countedPerSecond;
     /** When a link next wants something, unless that has to be asked anew. */
     private long wakeNanos = Long.MAX_VALUE;
 
@@ -99,6 +100,20 @@ final class SimLinks {
         }
     }
 
+    /** See {@link LinkLiveness#pace}. */
+    void pace(long link, long keepAliveNanos) {
+        Open at = find(link);
+        if (at != null) {
+            at.liveness.pace(shell.now(), keepAliveNanos, new SplittableRandom(shell.id.digest()).nextInt());
+            if (at.resting && at.liveness.isWaking()) {
+                at.resting = false;
+                at.liveness.resume(shell.now());
+            }
+            restChanged = true;
+            wakeChanged = true;
+        }
+    }
+
     /** Whether the link rests: the peer is certain to hear. */
     boolean isResting(long link) {
         Open at = find(link);
@@ -138,7 +153,7 @@ final class SimLinks {
                 at.resting = false;
                 restChanged = true;
                 wakeChanged = true;
-                at.liveness.received(nowNanos);
+                at.liveness.resume(nowNanos);
             }
         }
     }
@@ -154,19 +169,22 @@ final class SimLinks {
     }
 
     private void countTheResting() {
-        int resting = 0;
+        double perSecond = 0;
         for (int i = 0; i < open.size(); i++) {
-            resting += open.get(i).resting ? 1 : 0;
+            perSecond +=
+                    open.get(i).resting ? framesPerSecond(open.get(i).liveness.keepAliveNanos()) : 0;
         }
-        if (resting != countedResting) {
-            countedResting = resting;
-            shell.add(new SimEffect.SendSteadily(COUNTED, SimWire.Ping.BYTES, resting * pingsAndEchoesPerSecond()));
+        if (perSecond != countedPerSecond) {
+            countedPerSecond = perSecond;
+            shell.add(new SimEffect.SendSteadily(COUNTED, SimWire.Ping.BYTES, perSecond));
         }
     }
 
-    /** The end that sends beacons pings so that the round trip stays known, the other when it is idle; both answer. */
-    private double pingsAndEchoesPerSecond() {
-        return SECOND_NANOS / settings.pingEveryNanos() + SECOND_NANOS / settings.pingAfterNanos();
+    /** At the full rate, the end that sends beacons pings to measure the round trip, and the other when it is silent. Both answer. */
+    private double framesPerSecond(long keepAliveNanos) {
+        return keepAliveNanos > 0
+                ? SECOND_NANOS / keepAliveNanos * (1 + 1.0 / LinkLiveness.KEEP_ALIVES_PER_PING)
+                : SECOND_NANOS / settings.pingEveryNanos() + SECOND_NANOS / settings.pingAfterNanos();
     }
 
     private void askThePeers() {
@@ -182,7 +200,8 @@ final class SimLinks {
 
     private void run(Open at, LinkLiveness.Action action) {
         switch (action) {
-            case PING -> restOrPing(at);
+            case PING -> restOrPing(at, false);
+            case KEEP_ALIVE -> restOrPing(at, true);
             case SUSPECT -> at.owner.suspected(at.link);
             case RECOVER -> at.owner.recovered(at.link);
             case GIVE_UP -> {
@@ -192,11 +211,14 @@ final class SimLinks {
         }
     }
 
-    private void restOrPing(Open at) {
-        if (at.toldRttNanos > 0 && !at.liveness.suspect() && calm.getAsBoolean()) {
+    private void restOrPing(Open at, boolean keepAlive) {
+        if (at.toldRttNanos > 0 && !at.liveness.suspect() && !at.liveness.isWaking() && calm.getAsBoolean()) {
             at.resting = true;
             restChanged = true;
+        } else if (keepAlive && !calm.getAsBoolean()) {
+            send(at.link, new SimWire.Ping(LinkLiveness.UNSOLICITED, true), SimWire.Ping.BYTES);
         } else {
+            // While the network is calm, the other end may be resting, and sends nothing but answers.
             send(at.link, new SimWire.Ping(shell.now(), false), SimWire.Ping.BYTES);
         }
     }

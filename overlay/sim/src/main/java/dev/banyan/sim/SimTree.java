@@ -19,6 +19,7 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.protocol.WireVersions;
 import dev.banyan.tree.sim.SimEffect;
 import java.util.ArrayList;
 import java.util.List;
@@ -211,7 +212,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         At at = at(link);
         if (at != null) {
             open(at);
-            node.group().linkOpened(shell.now(), at.number);
+            node.group().linkOpened(shell.now(), at.number, WireVersions.OWN.newest());
         }
         return at != null;
     }
@@ -264,7 +265,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         links.add(at);
         shell.welcome(link);
         open(at);
-        shell.after(0, () -> node.group().linkOpened(shell.now(), number));
+        shell.after(0, () -> node.group().linkOpened(shell.now(), number, WireVersions.OWN.newest()));
     }
 
     @Override
@@ -272,6 +273,14 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         Long link = offers.remove(peer);
         if (link != null) {
             shell.refuse(link, reason);
+        }
+    }
+
+    @Override
+    public void pace(int number, long keepAliveNanos) {
+        At at = at(number);
+        if (at != null) {
+            simLinks.pace(at.link, keepAliveNanos);
         }
     }
 

@@ -35,6 +35,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.protocol.WireVersions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -154,7 +155,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
                             1, child, 1, MILLI, Urgency.JOIN, 1, Optional.empty(), Optional.empty()));
             long reservation = ((AttachMessage.AttachAccepted) mail.get(child.id())).reservation();
             core.linkOffered(now, child.id(), reservation, Optional.empty());
-            core.linkOpened(now, links.get(child.id()));
+            core.linkOpened(now, links.get(child.id()), WireVersions.OWN.newest());
         }
         timed("send", () -> send(FILE));
     }
@@ -229,7 +230,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         AttachMessage.AttachRequest request = (AttachMessage.AttachRequest) mail.get(older.id());
         hear("grant", new AttachMessage.AttachAccepted(request.sequence(), 7, "older:1", position()));
         int link = links.get(older.id());
-        timed("parent", () -> core.linkOpened(now, link));
+        timed("parent", () -> core.linkOpened(now, link, WireVersions.OWN.newest()));
         Member self = new Member(SELF, new Rank(0, 2, SELF), CHILDREN, "self:1");
         timed(
                 "root lost",
@@ -365,6 +366,9 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void nameTaken(String reason) {
         throw new AssertionError(reason);
     }
+
+    @Override
+    public void pace(int link, long keepAliveNanos) {}
 
     @Override
     public void closePublishers() {}

@@ -388,6 +388,11 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
+    public void pace(int link, long keepAliveNanos) {
+        ports.pace(link, keepAliveNanos);
+    }
+
+    @Override
     public void close(int link, String reason) {
         ports.close(link, reason);
     }

@@ -5,7 +5,9 @@ import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.state.StateJacksonModule;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;
+import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +65,15 @@ final class TreeFrames {
     }
 
     /**
-     * Empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link.
+     * Empty if the peer's version lacks the message. Also empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link.
      *
      * @param version what both ends of the link speak
      */
     Optional<Encoded> encode(TreeMessage message, int version) {
+        if (version < WireVersions.EDGES
+                && (message instanceof AttachMessage.Pace || message instanceof AttachMessage.Active)) {
+            return Optional.empty();
+        }
         return checked(message, new Encoded(TREE_MESSAGE, codecs.tree().encode(message)));
     }
 

@@ -38,6 +38,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
     private final List<Message> waiting = new ArrayList<>();
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
+    private long keepAliveNanos;
     /** Why this node has closed it; null while it has not. */
     private @Nullable String closeReason;
 
@@ -91,6 +92,14 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
         }
     }
 
+    /** See {@link Link#pace}. */
+    void pace(long nanos) {
+        keepAliveNanos = nanos;
+        if (link != null) {
+            link.pace(nanos);
+        }
+    }
+
     boolean isWith(NodeId peer) {
         return link != null && link.peer().equals(peer);
     }
@@ -128,6 +137,9 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
         link = opened;
         waiting.forEach(message -> send(opened, message));
         waiting.clear();
+        if (keepAliveNanos > 0) {
+            opened.pace(keepAliveNanos);
+        }
         owner.opened(number, opened);
     }
 

@@ -144,6 +144,13 @@ final class TreePorts {
         }
     }
 
+    void pace(int number, long keepAliveNanos) {
+        TreePort port = ports.get(number);
+        if (port != null) {
+            port.pace(keepAliveNanos);
+        }
+    }
+
     void close(int number, String reason) {
         TreePort port = ports.remove(number);
         if (port != null) {
@@ -181,7 +188,7 @@ final class TreePorts {
 
     void opened(int number, Link link) {
         live().linkOpened(number, link);
-        group.tell((core, now) -> core.linkOpened(now, number));
+        group.tell((core, now) -> core.linkOpened(now, number, link.version()));
     }
 
     void closed(int number, LinkEnd end) {

@@ -75,6 +75,12 @@ public interface Link {
     /** Smallest recent round trip time of this link, if one was measured. */
     OptionalLong rttNanos();
 
+    /**
+     * Replaces pings by keep-alives at this interval and extends the timeouts accordingly, or returns to the full rate
+     * for 0. The peer must do the same. Has no effect on links of version 4. On the link's event loop only.
+     */
+    void pace(long keepAliveNanos);
+
     /** Counts a message of a kind that this version does not know; a later one may, so it is no fault of the peer. */
     void ignored();
 

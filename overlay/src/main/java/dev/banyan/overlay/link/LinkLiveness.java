@@ -23,6 +23,8 @@ public final class LinkLiveness {
     public enum Action {
         /** Send a ping that carries the time given to {@link #due}, and report it with {@link #sent}. */
         PING,
+        /** Send a pong that carries {@link #UNSOLICITED}, and report it with {@link #sent}. Only on an idle link. */
+        KEEP_ALIVE,
         /** Tell the owner that the peer may be gone. */
         SUSPECT,
         /** Tell the owner that the peer is back. */
@@ -30,6 +32,12 @@ public final class LinkLiveness {
         /** Close the link; the last action. */
         GIVE_UP
     }
+
+    /** The time in a pong that answers no ping. It shows that the sender is alive, and needs no response. */
+    public static final long UNSOLICITED = Long.MIN_VALUE;
+
+    /** An idle link sends a ping instead of every so many keep-alives, so that its round-trip time stays known. */
+    public static final int KEEP_ALIVES_PER_PING = 10;
 
     private final LivenessSettings settings;
     private final RttEstimate rtt;
@@ -40,6 +48,18 @@ public final class LinkLiveness {
     private boolean suspect;
     private boolean dead;
 
+    /** The interval between keep-alives while the link is idle; 0 at the full rate. */
+    private long keepAliveNanos;
+
+    private long phaseNanos;
+    private long keepAlives;
+
+    /** What the peer's slower rate adds to the timeouts. */
+    private long slackNanos;
+
+    /** When the rate last changed. No ping was due before. */
+    private long pacedNanos;
+
     /** A link that opens now; the handshake counts as bytes received and sent. The first wake-up sends a ping. */
     public LinkLiveness(LivenessSettings settings, long nowNanos) {
         this.settings = settings;
@@ -47,6 +67,39 @@ public final class LinkLiveness {
         this.lastReceivedNanos = nowNanos;
         this.lastSentNanos = nowNanos - settings.pingAfterNanos();
         this.lastPingNanos = lastSentNanos;
+        this.pacedNanos = nowNanos;
+    }
+
+    /**
+     * Changes the rate, which the owners of both ends must have agreed on. After a return to the full rate, the longer
+     * timeouts apply until the peer has answered a ping, so that both neighbours of a frozen node suspect it together.
+     *
+     * @param intervalNanos between the keep-alives of an idle link; at most ping-after, such as 0, for the full rate
+     * @param newPhaseNanos any number; links with the same one send their keep-alives at the same instants
+     */
+    public void pace(long nowNanos, long intervalNanos, long newPhaseNanos) {
+        keepAliveNanos = intervalNanos > settings.pingAfterNanos() ? intervalNanos : 0;
+        phaseNanos = newPhaseNanos;
+        pacedNanos = nowNanos;
+        if (keepAliveNanos > 0) {
+            slackNanos = keepAliveNanos - settings.pingAfterNanos();
+        }
+    }
+
+    /** The interval between keep-alives in nanoseconds; 0 at the full rate. */
+    public long keepAliveNanos() {
+        return keepAliveNanos;
+    }
+
+    /** Whether this end has returned to the full rate, and the peer has yet to confirm it. */
+    public boolean isWaking() {
+        return keepAliveNanos == 0 && slackNanos > 0;
+    }
+
+    /** Continues after a time in which the host deliberately skipped {@link #due}, because it knew the peer was alive. */
+    public void resume(long nowNanos) {
+        received(nowNanos);
+        pacedNanos = nowNanos;
     }
 
     /**
@@ -73,8 +126,12 @@ public final class LinkLiveness {
      */
     public OptionalLong ponged(long nowNanos, long pingedNanos) {
         long sample = nowNanos - pingedNanos;
-        if (sample <= 0 || pingedNanos - lastPingNanos > 0) {
+        if (pingedNanos == UNSOLICITED || sample <= 0 || pingedNanos - lastPingNanos > 0) {
             return OptionalLong.empty();
+        }
+        if (isWaking() && pingedNanos - pacedNanos >= 0) {
+            received(nowNanos);
+            slackNanos = 0;
         }
         rtt.add(sample);
         return OptionalLong.of(sample);
@@ -97,7 +154,7 @@ public final class LinkLiveness {
         }
         forgiveOwnStall(nowNanos);
         long silence = nowNanos - lastReceivedNanos;
-        if (silence >= settings.deadAfterNanos()) {
+        if (silence >= deadAfterNanos()) {
             dead = true;
             return List.of(Action.GIVE_UP);
         }
@@ -113,14 +170,15 @@ public final class LinkLiveness {
         }
         if (nowNanos - nextPingNanos() >= 0) {
             lastPingNanos = nowNanos;
-            actions.add(Action.PING);
+            boolean keepAlive = keepAliveNanos > 0 && ++keepAlives % KEEP_ALIVES_PER_PING != 0;
+            actions.add(keepAlive ? Action.KEEP_ALIVE : Action.PING);
         }
         return actions;
     }
 
     /** When {@link #due} will next have something to say if nothing is received or sent before. */
     public long nextWakeNanos() {
-        long silent = lastReceivedNanos + (suspect ? settings.deadAfterNanos() : suspectAfterNanos());
+        long silent = lastReceivedNanos + (suspect ? deadAfterNanos() : suspectAfterNanos());
         long ping = nextPingNanos();
         return silent - ping < 0 ? silent : ping;
     }
@@ -130,19 +188,35 @@ public final class LinkLiveness {
         if (lateNanos > settings.pingAfterNanos()) {
             received(Math.min(nowNanos, lastReceivedNanos + lateNanos));
         }
+        if (lateNanos > settings.suspectAfterNanos()) {
+            // On an overloaded machine or network, the peer is probably as late as this node.
+            falseAlarms.add(nowNanos);
+        }
+    }
+
+    private long deadAfterNanos() {
+        return settings.deadAfterNanos() + slackNanos;
     }
 
     /** Never above dead-after, so that a link with a long round trip is suspect at the latest when it is given up. */
     private long suspectAfterNanos() {
         long byRoundTrips = rtt.minNanos() * settings.suspectRoundTrips();
         long usual = Math.max(settings.suspectAfterNanos(), byRoundTrips);
-        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual);
+        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + slackNanos;
     }
 
     private long nextPingNanos() {
-        long lastAny = lastSentNanos - lastPingNanos > 0 ? lastSentNanos : lastPingNanos;
+        if (keepAliveNanos > 0) {
+            long last = later(lastPingNanos, pacedNanos);
+            return last + keepAliveNanos - Math.floorMod(last - phaseNanos, keepAliveNanos);
+        }
+        long lastAny = later(lastSentNanos, lastPingNanos);
         long idle = lastAny + settings.pingAfterNanos();
         long latest = lastPingNanos + settings.pingEveryNanos();
-        return idle - latest < 0 ? idle : latest;
+        return later(pacedNanos, idle - latest < 0 ? idle : latest);
+    }
+
+    private static long later(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 }

@@ -27,6 +27,7 @@ final class LinkRuntime {
     private final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
+    private final AtomicInteger fullRateLinks = new AtomicInteger();
     /** Guarded by itself. */
     private final PendingConnections<AcceptStage> handshakes;
 
@@ -48,6 +49,11 @@ final class LinkRuntime {
 
     LinkSettings settings() {
         return settings;
+    }
+
+    /** The number of open links that ping at the full rate. */
+    AtomicInteger fullRateLinks() {
+        return fullRateLinks;
     }
 
     Identity identity() {

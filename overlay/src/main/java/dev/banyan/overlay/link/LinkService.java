@@ -173,6 +173,11 @@ public final class LinkService implements AutoCloseable {
         return runtime.counters();
     }
 
+    /** Whether no link pings at the full rate. Any thread. */
+    public boolean isIdle() {
+        return runtime.fullRateLinks().get() == 0;
+    }
+
     /** One of this service's event loops for files, in turn; it outlives everything but the service. */
     public EventLoop nextLoop() {
         return transport.fileLoops().next();

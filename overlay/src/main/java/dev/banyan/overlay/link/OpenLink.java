@@ -1,12 +1,14 @@
 package dev.banyan.overlay.link;
 
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,6 +47,9 @@ final class OpenLink implements Link, Stage {
     private volatile boolean owesDrained;
     private final Alarm wake;
 
+    /** Whether this link is counted in {@link LinkRuntime#fullRateLinks}. */
+    private boolean fullRate;
+
     private OpenLink(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
         this.runtime = runtime;
         this.connection = connection;
@@ -77,6 +82,7 @@ final class OpenLink implements Link, Stage {
         OpenLink link = new OpenLink(runtime, connection, terms, listener);
         connection.become(link);
         runtime.counters().countOpened();
+        link.countFullRate(!link.isMail());
         link.call(() -> listener.opened(link));
         if (!link.isMail()) {
             link.live();
@@ -214,6 +220,25 @@ final class OpenLink implements Link, Stage {
             owesDrained = true;
         }
         return true;
+    }
+
+    @Override
+    public void pace(long keepAliveNanos) {
+        if (!ended && terms.version() >= WireVersions.EDGES) {
+            // The links of one node share their wake-ups, and those of different nodes do not come in bursts.
+            long phase = new SplittableRandom(runtime.identity().node().digest()).nextInt();
+            liveness.received(connection.lastReadNanos());
+            liveness.pace(runtime.now(), keepAliveNanos, phase);
+            countFullRate(liveness.keepAliveNanos() == 0);
+            wake.at(liveness.nextWakeNanos());
+        }
+    }
+
+    private void countFullRate(boolean now) {
+        if (now != fullRate) {
+            fullRate = now;
+            runtime.fullRateLinks().addAndGet(now ? 1 : -1);
+        }
     }
 
     @Override
@@ -406,6 +431,10 @@ final class OpenLink implements Link, Stage {
                 sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PING, now));
                 liveness.sent(now);
             }
+            case KEEP_ALIVE -> {
+                sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, LinkLiveness.UNSOLICITED));
+                liveness.sent(now);
+            }
             case SUSPECT -> call(() -> listener.suspected(this));
             case RECOVER -> call(() -> listener.recovered(this));
             case GIVE_UP ->
@@ -485,6 +514,7 @@ final class OpenLink implements Link, Stage {
 
     private void end(LinkEnd end) {
         ended = true;
+        countFullRate(false);
         wake.cancel();
         try {
             listener.closed(end);

@@ -130,7 +130,7 @@ public final class OverlayNode implements Overlay {
         links.identify(self);
         this.disk = new DiskPool(settings.disk(), settings.name());
         this.timer = NodeTimer.of(settings.name(), settings.light());
-        clock.tickOn(timer);
+        clock.tickOn(timer, links::isIdle);
         certificates.ifPresent(watch -> this.timer.scheduleWithFixedDelay(
                 () -> disk.offer(watch::look), 0, CertificateWatch.LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
         this.cluster = control.cluster(state, dataAddress());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,9 @@ final class RunningClock implements LongSupplier {
     /** More would tell the length of a pause more exactly, and wake an idle node more often. */
     private static final int TICKS_PER_PAUSE = 2;
 
+    /** An idle node ticks this many times less often. Its timeouts are longer, so it can overlook a short pause. */
+    private static final int IDLE_SLOWDOWN = 8;
+
     /**
      * How often and how long the process stood still.
      *
@@ -27,8 +31,8 @@ final class RunningClock implements LongSupplier {
      */
     record Pauses(int count, long nanos) {}
 
-    /** The last read that was kept, in time of the source, and what stood still before. */
-    private record State(long readNanos, Pauses pauses) {}
+    /** The last recorded read in the source's time, the time within which the next tick is due, and all earlier pauses. */
+    private record State(long readNanos, long periodNanos, Pauses pauses) {}
 
     private final LongSupplier source;
     private final long pauseNanos;
@@ -47,7 +51,7 @@ final class RunningClock implements LongSupplier {
         this.source = source;
         this.pauseNanos = pause.toNanos();
         this.paused = paused;
-        this.state = new AtomicReference<>(new State(source.getAsLong(), new Pauses(0, 0)));
+        this.state = new AtomicReference<>(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
     }
 
     /** How often it must be read for the node to count as running. */
@@ -57,26 +61,40 @@ final class RunningClock implements LongSupplier {
 
     @Override
     public long getAsLong() {
-        return read(tickNanos());
+        return read(0);
     }
 
-    /** Reads the clock, and records the read unless the last recorded one is at most {@code recentNanos} old. */
-    private long read(long recentNanos) {
+    /** Reads the clock, and returns the time in nanoseconds within which this method must be called again. */
+    long tick(boolean idle) {
+        long periodNanos = idle ? IDLE_SLOWDOWN * tickNanos() : tickNanos();
+        read(periodNanos);
+        return periodNanos;
+    }
+
+    /** Reads the clock. A tick passes its new period and is always recorded; other readers pass 0. */
+    @SuppressWarnings("ReferenceEquality") // asks whether the state was replaced
+    private long read(long periodNanos) {
         while (true) {
             State known = state.get();
             long nanos = source.getAsLong();
             long silence = nanos - known.readNanos();
-            if (silence <= recentNanos || !ticking) {
-                return nanos - known.pauses().nanos();
+            if ((periodNanos == 0 && silence <= known.periodNanos()) || !ticking) {
+                if (state.get() == known) {
+                    return nanos - known.pauses().nanos();
+                }
+                // A tick may have shortened the period meanwhile.
+                continue;
             }
             // Whoever is late has to agree with all others on what stood still; else time could go back between two
             // readers.
             Pauses pauses = known.pauses();
-            long stood = silence > pauseNanos ? silence - tickNanos() : 0;
+            long late = silence - known.periodNanos();
+            long stood = late > pauseNanos - tickNanos() ? late : 0;
             if (stood > 0) {
                 pauses = new Pauses(pauses.count() + 1, pauses.nanos() + stood);
             }
-            if (state.compareAndSet(known, new State(nanos, pauses))) {
+            if (state.compareAndSet(
+                    known, new State(nanos, periodNanos == 0 ? known.periodNanos() : periodNanos, pauses))) {
                 if (stood > 0) {
                     paused.accept(Duration.ofNanos(stood));
                 }
@@ -87,22 +105,22 @@ final class RunningClock implements LongSupplier {
 
     /** From now on somebody reads it as often as {@link #tickNanos} says. Once. */
     void startTicking() {
-        state.set(new State(source.getAsLong(), new Pauses(0, 0)));
+        state.set(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
         ticking = true;
     }
 
     /** Starts ticking on a timer, until {@link #stopTicking}. The clocks on one timer tick together. Call it once. */
-    void tickOn(ScheduledExecutorService timer) {
+    void tickOn(ScheduledExecutorService timer, BooleanSupplier idle) {
         startTicking();
-        tick(timer);
+        keepTicking(timer, idle);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a tick is rejected only after the node has stopped
-    private void tick(ScheduledExecutorService timer) {
+    private void keepTicking(ScheduledExecutorService timer, BooleanSupplier idle) {
         if (ticking) {
-            read(0);
-            long delay = NodeTimer.alignedDelay(source.getAsLong(), 1, tickNanos());
-            timer.schedule(() -> tick(timer), delay, TimeUnit.NANOSECONDS);
+            long periodNanos = tick(idle.getAsBoolean());
+            long delay = NodeTimer.alignedDelay(source.getAsLong(), 1, periodNanos);
+            timer.schedule(() -> keepTicking(timer, idle), delay, TimeUnit.NANOSECONDS);
         }
     }
 

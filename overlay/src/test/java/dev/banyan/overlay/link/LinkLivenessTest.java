@@ -117,17 +117,43 @@ class LinkLivenessTest {
     }
 
     @Test
-    void doesNotTakeItsOwnStallForSilenceOfThePeer() {
+    void doesNotTakeItsOwnStallForSilenceOfThePeerAndWaitsLongerAfterIt() {
         liveness.due(0);
         liveness.sent(0);
         assertThat(liveness.due(5000 * MS)).containsExactly(PING);
         liveness.sent(5000 * MS);
-        assertThat(runUntil(5000 * MS, 9000 * MS)).contains("SUSPECT@5750", "GIVE_UP@7750");
+        assertThat(runUntil(5000 * MS, 9000 * MS)).contains("SUSPECT@6750", "GIVE_UP@7750");
     }
 
     @Test
     void suspectsOnlyWhenDueNotBefore() {
         liveness.due(0);
         assertThat(liveness.due(999 * MS)).doesNotContain(SUSPECT);
+    }
+
+    @Test
+    void anIdleLinkSendsKeepAlivesInPhaseAndWaitsLongerForItsPeer() {
+        liveness.pace(0, 1000 * MS, 300 * MS);
+
+        assertThat(runUntil(0, 9000 * MS))
+                .containsExactly(
+                        "KEEP_ALIVE@300",
+                        "KEEP_ALIVE@1300",
+                        "SUSPECT@1750",
+                        "KEEP_ALIVE@2300",
+                        "KEEP_ALIVE@3300",
+                        "GIVE_UP@3750");
+        assertThat(liveness.ponged(4000 * MS, LinkLiveness.UNSOLICITED)).isEmpty();
+    }
+
+    @Test
+    void theLongerTimeoutsLastUntilThePeerAnswersAtTheFullRate() {
+        liveness.pace(0, 1000 * MS, 0);
+        liveness.pace(900 * MS, 0, 0);
+
+        assertThat(runUntil(900 * MS, 1400 * MS)).containsExactly("PING@900", "PING@1150", "PING@1400");
+        liveness.ponged(1410 * MS, 1400 * MS);
+
+        assertThat(runUntil(1410 * MS, 9000 * MS)).contains("SUSPECT@2410", "GIVE_UP@4410");
     }
 }

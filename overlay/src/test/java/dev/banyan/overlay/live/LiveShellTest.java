@@ -177,6 +177,9 @@ class LiveShellTest {
         }
 
         @Override
+        public void pace(long keepAliveNanos) {}
+
+        @Override
         public void ignored() {
             ignored++;
         }

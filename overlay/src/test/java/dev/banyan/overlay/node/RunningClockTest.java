@@ -123,4 +123,17 @@ class RunningClockTest {
             threads.shutdownNow();
         }
     }
+
+    @Test
+    void anIdleNodeTicksOnceASecondAndStillFindsLongerPauses() {
+        long begin = clock.getAsLong();
+
+        assertThat(millis(clock.tick(true))).isEqualTo(1_000);
+        assertThat(millis(after(1_100) - begin)).isEqualTo(1_100);
+        assertThat(millis(after(5_000) - begin)).isEqualTo(2_100);
+        assertThat(millis(clock.tick(false))).isEqualTo(125);
+        assertThat(millis(after(500) - begin)).isEqualTo(2_225);
+
+        assertThat(told).containsExactly(Duration.ofMillis(4_000), Duration.ofMillis(375));
+    }
 }

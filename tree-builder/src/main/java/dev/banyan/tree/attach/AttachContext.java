@@ -1,10 +1,12 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -15,6 +17,10 @@ final class AttachContext {
 
     final AttachSettings settings;
     final RandomGenerator random;
+
+    /** Raised by late answers, late heartbeats and late timers; see {@link #patient}. */
+    final FalseAlarms overload = new FalseAlarms();
+
     private long nowNanos;
     private final Effects<Effect> effects = new Effects<>();
 
@@ -59,6 +65,11 @@ final class AttachContext {
 
     void add(Effect effect) {
         effects.add(effect);
+    }
+
+    /** Returns a timeout or a pause in nanoseconds, extended while this node or its peers are overloaded. */
+    long patient(Duration usual) {
+        return overload.factor() * usual.toNanos();
     }
 
     /** The period with a random part of up to a quarter either way, so that members do not act in step. */

@@ -384,6 +384,43 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
+    /**
+     * The rate of the root heartbeats that follow. Sent to the children when it changes, and to a new child of an idle
+     * tree. Only on links of version 5 or later.
+     *
+     * @param intervalNanos the interval of an idle tree, at most {@link IdleSettings#INTERVAL_MAX}; 0 for the full rate
+     */
+    record Pace(long intervalNanos) implements AttachMessage {
+        public Pace {
+            if (intervalNanos < 0 || intervalNanos > IdleSettings.INTERVAL_MAX.toNanos()) {
+                throw new IllegalArgumentException("invalid heartbeat interval: " + intervalNanos + " ns");
+            }
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("A.Pace") + WireBytes.of(intervalNanos);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.pace(this);
+        }
+    }
+
+    /** Tells the parent that the sender's subtree needs heartbeats at the full rate. Only on links of version 5 or later. */
+    record Active() implements AttachMessage {
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("A.Active");
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.active(this);
+        }
+    }
+
     /** One method per kind of message. */
     interface Visitor {
         void probeRequest(ProbeRequest message);
@@ -423,5 +460,9 @@ public sealed interface AttachMessage extends TreeMessage {
         void leaving(Leaving message);
 
         void detached(Detached message);
+
+        void pace(Pace message);
+
+        void active(Active message);
     }
 }

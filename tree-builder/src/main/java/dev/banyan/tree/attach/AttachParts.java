@@ -23,6 +23,7 @@ final class AttachParts {
     final Probes probes;
     final FailoverDuty failover;
     final RootDuty rootDuty;
+    final IdleMode idle;
     final Reports reports;
 
     final ParentSearch search;
@@ -47,6 +48,7 @@ final class AttachParts {
         probes = new Probes(context, table, vivaldi);
         failover = new FailoverDuty(context, place, children);
         rootDuty = new RootDuty(context, place, children, roster);
+        idle = new IdleMode(context, place, rootDuty);
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));
         ParentChoice choice = new ParentChoice(context, table, cost, takeover);

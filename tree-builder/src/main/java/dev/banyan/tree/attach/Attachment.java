@@ -55,6 +55,7 @@ public final class Attachment implements TreeProtocol {
     public List<Effect> handle(long nowNanos, Input input) {
         parts.context.beginTurn(nowNanos);
         if (!parts.departure.hasLeft()) {
+            noticeStall();
             inputs.handle(input);
             if (!inputs.timersStand() || parts.context.now() >= wakeNanos) {
                 placeTurns++;
@@ -63,6 +64,16 @@ public final class Attachment implements TreeProtocol {
             }
         }
         return parts.context.endTurn();
+    }
+
+    /** A timer that fires late shows that this node is overloaded, and that its input may still be unread. */
+    private void noticeStall() {
+        AttachContext context = parts.context;
+        context.overload.forget(context.now());
+        if (wakeNanos < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
+            context.overload.add(context.now());
+            parts.place.stalled();
+        }
     }
 
     private void housekeeping() {
@@ -74,6 +85,7 @@ public final class Attachment implements TreeProtocol {
         parts.search.tick();
         parts.claims.tick();
         parts.changes.tick();
+        parts.idle.tick();
         parts.rootDuty.tick();
         parts.roster.tick();
         parts.reports.tick();
@@ -99,6 +111,7 @@ public final class Attachment implements TreeProtocol {
         next = Math.min(next, parts.claims.nextWakeNanos());
         next = Math.min(next, parts.changes.nextWakeNanos());
         next = Math.min(next, parts.reports.nextWakeNanos());
+        next = Math.min(next, parts.idle.nextWakeNanos());
         return Math.min(next, parts.improvement.nextWakeNanos());
     }
 
@@ -174,6 +187,21 @@ public final class Attachment implements TreeProtocol {
                 .goal()
                 .filter(goal -> goal.cause() == TreeEvent.Cause.BEACON_LOST)
                 .isPresent();
+    }
+
+    /** Whether the root has declared the tree idle. */
+    public boolean isIdle() {
+        return parts.place.isIdle();
+    }
+
+    /** The current interval between root heartbeats, in nanoseconds. */
+    public long heartbeatIntervalNanos() {
+        return parts.place.beaconIntervalNanos();
+    }
+
+    /** How much longer than usual the next root heartbeat may take because the tree is idle, in nanoseconds. */
+    public long heartbeatSlackNanos() {
+        return parts.place.slackNanos();
     }
 
     /** Delay from the root along the tree in nanoseconds, as measured. */

@@ -140,7 +140,7 @@ final class Children {
                 request.attachNumber(),
                 request.rttNanos(),
                 request.movesUnderSender(),
-                context.now() + context.settings.reservationTime().toNanos());
+                context.now() + context.patient(context.settings.reservationTime()));
         reservations.put(request.child().id(), reservation);
         return reservation;
     }

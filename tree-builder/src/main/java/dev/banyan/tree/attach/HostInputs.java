@@ -181,6 +181,11 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     public @Nullable Void linkSuspected(Input.LinkSuspected input) {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
+            Member root = parts.place.root();
+            if (parts.place.isIdle() && root != null && root.id().equals(input.peer())) {
+                // At the full rate, the missing heartbeat has already made the successor check on the root.
+                parts.claims.rootLost(false);
+            }
         }
         childSuspected(input.peer(), true);
         return null;
@@ -230,6 +235,17 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         if (!started) {
             parts.departure.end();
         }
+        return null;
+    }
+
+    @Override
+    public @Nullable Void activity(Input.Activity input) {
+        parts.idle.hostActive(input.lasting());
+        return null;
+    }
+
+    @Override
+    public @Nullable Void idleChanged(Input.IdleChanged input) {
         return null;
     }
 }

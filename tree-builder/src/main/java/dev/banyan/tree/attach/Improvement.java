@@ -2,6 +2,7 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,10 @@ final class Improvement {
     private final AttachContext context;
     private boolean held;
     private int fruitless;
+
+    /** The looks that were due in an idle tree since their interval reached its maximum. */
+    private long idleLooks;
+
     private long nextNanos = Long.MAX_VALUE;
     private @Nullable NodeId promised;
 
@@ -36,6 +41,7 @@ final class Improvement {
     /** The parent is new: looks for a better one begin anew. */
     void beginAnew() {
         fruitless = 0;
+        idleLooks = 0;
         schedule();
         if (promised != null) {
             // Whoever took this node's old place needs an answer and a link before it leaves its own.
@@ -74,6 +80,11 @@ final class Improvement {
         if (context.now() < nextNanos) {
             return;
         }
+        if (context.overload.factor() == FalseAlarms.MOST && promised == null) {
+            // Round trips measure queues now, not distances. A move would be arbitrary and add to the load.
+            schedule();
+            return;
+        }
         fruitless++;
         parts.reports.tellCoordinate();
         schedule();
@@ -86,8 +97,21 @@ final class Improvement {
         }
         long bound = parts.place.costNanos(parts.cost, parts.roster.size() + 1)
                 - parts.margin.nanos(parts.place.delayNanos());
+        if (parts.place.isIdle() && promised == null && !isWorthALookWhileIdle(bound)) {
+            return;
+        }
         parts.search.begin(Goal.better(bound), List.of());
         promised = null;
+    }
+
+    /**
+     * A look opens connections to many strangers. An idle member skips it if no parent could save enough, and otherwise
+     * keeps doubling the time between looks.
+     */
+    private boolean isWorthALookWhileIdle(long boundNanos) {
+        return boundNanos > 0
+                && (intervalNanos() < context.settings.improveIntervalMax().toNanos()
+                        || Long.bitCount(++idleLooks) == 1);
     }
 
     /** Asks the child with the smallest subtree to move under the nearest sibling that has room. */

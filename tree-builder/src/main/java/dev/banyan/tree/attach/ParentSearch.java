@@ -313,7 +313,7 @@ final class ParentSearch {
         targetReason = what.reason();
         phase = Phase.DIALLING;
         deadlineNanos = context.now()
-                + context.settings.reservationTime().toNanos()
+                + context.patient(context.settings.reservationTime())
                 + context.settings.requestTimeout().toNanos();
         context.add(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
         return Optional.empty();
@@ -562,7 +562,7 @@ final class ParentSearch {
         long handover =
                 displaces.isEmpty() ? 0 : context.settings.handoverTime().toNanos();
         deadlineNanos =
-                context.now() + Math.max(context.settings.requestTimeout().toNanos(), 4 * rtt) + handover;
+                context.now() + Math.max(context.patient(context.settings.requestTimeout()), 4 * rtt) + handover;
         long sequence = requests.add(node, context.now(), rtt, reason);
         AttachMessage.AttachRequest request = new AttachMessage.AttachRequest(
                 sequence,
@@ -588,7 +588,7 @@ final class ParentSearch {
         }
         phase = Phase.WAITING;
         deadlineNanos = context.now()
-                + context.jittered(context.settings.retryDelay().toNanos() << Math.min(round, MAX_ROUND_SHIFT));
+                + context.jittered(context.patient(context.settings.retryDelay()) << Math.min(round, MAX_ROUND_SHIFT));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();

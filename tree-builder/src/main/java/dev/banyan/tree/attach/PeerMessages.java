@@ -218,4 +218,18 @@ final class PeerMessages implements AttachMessage.Visitor {
         boolean left = message.leaving();
         parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
     }
+
+    @Override
+    public void pace(AttachMessage.Pace message) {
+        if (parts.place.hasParent(from)) {
+            parts.idle.announced(message);
+        }
+    }
+
+    @Override
+    public void active(AttachMessage.Active message) {
+        if (parts.children.contains(from)) {
+            parts.idle.active();
+        }
+    }
 }

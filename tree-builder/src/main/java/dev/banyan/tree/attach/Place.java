@@ -38,6 +38,15 @@ final class Place {
 
     private boolean seemsLost;
 
+    /** Whether a stall of this node has already extended the wait for the next beacon. */
+    private boolean stallExcused;
+
+    /** The interval between beacons while the tree is idle; 0 at the full rate. */
+    private long idleIntervalNanos;
+
+    private long idleSlackNanos;
+    private long wokeAtNanos = Long.MIN_VALUE;
+
     Place(AttachContext context) {
         this.context = context;
         long never = -context.settings.beaconTimeout().toNanos()
@@ -128,7 +137,48 @@ final class Place {
 
     /** How old the last beacon may be; longer while beacons are slow. */
     long beaconTimeoutNanos() {
-        return falseAlarms.factor() * context.settings.beaconTimeout().toNanos();
+        return falseAlarms.factor() * context.settings.beaconTimeout().toNanos() + slackNanos();
+    }
+
+    /** What an idle tree adds to the timeout. It applies until the first beacon at the full rate has arrived. */
+    long slackNanos() {
+        return isIdle() || context.now() - beaconAge() < wokeAtNanos ? idleSlackNanos : 0;
+    }
+
+    /** More than one interval, so that the link to a frozen node becomes suspect before its subtree misses a beacon. */
+    private static long slackNanos(long intervalNanos) {
+        return intervalNanos + intervalNanos / 2;
+    }
+
+    boolean isIdle() {
+        return idleIntervalNanos > 0;
+    }
+
+    long idleIntervalNanos() {
+        return idleIntervalNanos;
+    }
+
+    long beaconIntervalNanos() {
+        return isIdle() ? idleIntervalNanos : context.settings.beaconInterval().toNanos();
+    }
+
+    /** Sets the interval of an idle tree, or the full rate for 0. */
+    void pace(long intervalNanos) {
+        idleIntervalNanos = intervalNanos;
+        if (isIdle()) {
+            idleSlackNanos = slackNanos(intervalNanos);
+        } else {
+            wokeAtNanos = context.now();
+        }
+    }
+
+    /** This node did not run for a while, so a beacon may be waiting unread. Extends the wait for it once. */
+    void stalled() {
+        if (parent != null && !stallExcused) {
+            stallExcused = true;
+            followedAtNanos = context.now();
+            falseAlarms.add(context.now());
+        }
     }
 
     /** The beacon counts as lost. If the next one is of the same root, it was merely late. */
@@ -210,6 +260,7 @@ final class Place {
             beaconNumber = -1;
             beaconAtNanos = context.now()
                     - FalseAlarms.MOST * context.settings.beaconTimeout().toNanos()
+                    - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
             seemsLost = false;
             // The first beacon of a root comes behind the word of it.
@@ -246,8 +297,10 @@ final class Place {
         beaconNumber = beacon.number();
         parentDelayNanos = beacon.delayNanos();
         beaconAtNanos = context.now() - beacon.heldNanos();
+        stallExcused = false;
         if (seemsLost) {
             seemsLost = false;
+            context.overload.add(context.now());
             falseAlarms.add(context.now());
         }
         return true;

@@ -115,6 +115,7 @@ final class PlaceChanges {
         place.follow(found.node(), found.dataAddress(), found.rttNanos(), found.position());
         parts.claims.withdraw();
         parts.rootDuty.stop();
+        parts.idle.placeChanged(isOptimisation(found.goal().cause()));
         parts.reports.beginAnew();
         parts.improvement.beginAnew();
         tellParentChanged(
@@ -130,6 +131,10 @@ final class PlaceChanges {
         parts.failover.refresh();
     }
 
+    private static boolean isOptimisation(Cause cause) {
+        return cause == Cause.CLOSER || cause == Cause.DISPLACED || cause == Cause.EXCHANGED;
+    }
+
     /** @param other the root that this node ranks above, if that is why */
     void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
         parts.search.cancel("this node is now the root");
@@ -142,6 +147,7 @@ final class PlaceChanges {
         context.tell(new TreeEvent.RootChanged(context.id()));
         parts.rootDuty.passOnAncestorPath();
         parts.rootDuty.start();
+        parts.idle.placeChanged(false);
         if (oldRoot != null && !oldRoot.id().equals(context.id())) {
             parts.rootDuty.present(oldRoot.id());
         }
@@ -181,6 +187,10 @@ final class PlaceChanges {
         context.tell(new TreeEvent.ChildDetached(child, reason));
         parts.roster.apply(
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
+        if (gone || removed.silent) {
+            // The tree builders must run to notice the loss.
+            parts.idle.active();
+        }
         parts.rootDuty.pollSoon();
         parts.handover.childGone(child);
         parts.failover.refresh();

@@ -41,8 +41,7 @@ final class Probes {
         if (unanswered.size() > UNANSWERED_PER_WIDTH * context.settings.probeWidth()) {
             unanswered.remove(unanswered.keySet().iterator().next());
         }
-        deadlineNanos = Math.max(
-                deadlineNanos, context.now() + context.settings.probeTimeout().toNanos());
+        deadlineNanos = Math.max(deadlineNanos, context.now() + context.patient(context.settings.probeTimeout()));
         context.send(node, new AttachMessage.ProbeRequest(sequence));
     }
 
@@ -81,6 +80,9 @@ final class Probes {
         unanswered.remove(reply.sequence());
         awaited.remove(reply.sequence());
         long rttNanos = Math.max(1, context.now() - probe.sentNanos());
+        if (rttNanos > context.patient(context.settings.probeTimeout())) {
+            context.overload.add(context.now());
+        }
         vivaldi.measured(from, reply.position().coordinate(), rttNanos);
         table.answered(from, rttNanos, reply.position());
         return Optional.of(from);

@@ -56,7 +56,7 @@ final class RootClaims {
     private void askRoot() {
         Member root = place.root();
         if (root != null && decisionNanos == Long.MAX_VALUE) {
-            decisionNanos = context.now() + context.settings.probeTimeout().toNanos();
+            decisionNanos = context.now() + context.patient(context.settings.probeTimeout());
             context.send(root.id(), new AttachMessage.ProbeRequest(0));
         }
     }
@@ -128,7 +128,7 @@ final class RootClaims {
     }
 
     private boolean isLongSearch() {
-        return parts.search.searchingNanos() >= context.settings.claimAfter().toNanos();
+        return parts.search.searchingNanos() >= context.patient(context.settings.claimAfter());
     }
 
     private boolean isFollowingBetterThanSelf() {

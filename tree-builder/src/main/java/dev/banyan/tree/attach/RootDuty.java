@@ -58,6 +58,11 @@ final class RootDuty {
         nextPollNanos = context.now();
     }
 
+    /** Sends the next beacon at the end of this turn. */
+    void beatNow() {
+        nextBeaconNanos = context.now();
+    }
+
     void stop() {
         nextBeaconNanos = Long.MAX_VALUE;
         nextPollNanos = Long.MAX_VALUE;
@@ -68,7 +73,7 @@ final class RootDuty {
             return;
         }
         if (context.now() >= nextBeaconNanos) {
-            nextBeaconNanos = context.now() + context.settings.beaconInterval().toNanos();
+            nextBeaconNanos = context.now() + place.beaconIntervalNanos();
             refreshSuccessor();
             passOn(new AttachMessage.RootHeartbeat(++number, 0, 0));
         }
@@ -91,6 +96,9 @@ final class RootDuty {
 
     /** Tells a new child all that the others were told before. */
     void greet(NodeId child) {
+        if (place.isIdle()) {
+            context.sendOnLink(child, new AttachMessage.Pace(place.idleIntervalNanos()));
+        }
         if (place.root() != null) {
             context.sendOnLink(child, ancestorPath(place.root()));
         }

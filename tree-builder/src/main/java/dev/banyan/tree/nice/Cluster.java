@@ -200,9 +200,7 @@ final class Cluster {
     }
 
     void forgetSilence() {
-        for (int i = 0; i < heardNanos.length; i++) {
-            heardNanos[i] = state.now;
-        }
+        awaitAll();
         leaderHeardNanos = state.now;
     }
 

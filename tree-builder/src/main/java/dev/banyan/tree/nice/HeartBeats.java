@@ -36,6 +36,17 @@ final class HeartBeats {
         }
     }
 
+    /** Beats resume after a pause. Those that go to all peers, and so open the most connections, come last. */
+    void resume() {
+        beats = 0;
+        for (Cluster cluster : state.layers) {
+            for (int i = 0; i < cluster.size(); i++) {
+                // Over a long hold time, the drift of the clocks would falsify the round trip.
+                cluster.peer(i).sequenceHeard = -1;
+            }
+        }
+    }
+
     /** Sends the lists whose announcement was held back for a moment. */
     void announceDue() {
         for (Cluster cluster : state.layers) {

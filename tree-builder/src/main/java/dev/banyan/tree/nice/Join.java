@@ -118,6 +118,11 @@ final class Join {
     }
 
     void onQueryReply(NodeId from, NiceMessage.QueryReply reply) {
+        if (step == Step.PAUSED && reply.nonce() == nonce && from.equals(asked)) {
+            // The answer is late, but cheaper than another walk from the top.
+            state.overload.add(state.now);
+            step = Step.ASKING;
+        }
         if (step != Step.ASKING || reply.nonce() != nonce || !from.equals(asked)) {
             state.counters.outdated++;
         } else if (reply.members().isEmpty()) {
@@ -241,7 +246,7 @@ final class Join {
     }
 
     private void waitForAnswer() {
-        deadlineNanos = state.now + state.settings.queryTimeout().toNanos();
+        deadlineNanos = state.now + state.queryTimeoutNanos();
     }
 
     private void fail() {
@@ -253,7 +258,7 @@ final class Join {
             stop();
             return;
         }
-        long shortest = state.settings.queryTimeout().toNanos() / 4;
+        long shortest = state.queryTimeoutNanos() / 4;
         long pause = shortest << Math.min(failures, MAX_BACKOFF_DOUBLINGS);
         failures++;
         step = Step.PAUSED;

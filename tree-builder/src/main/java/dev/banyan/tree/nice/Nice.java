@@ -18,6 +18,12 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int LONELY_FAILURES = 3;
 
+    /** When an idle tree wakes, first beats are spread over this many intervals, so that their dials do not delay the data. */
+    private static final int RESUME_SPREAD_BEATS = 4;
+
+    /** For this many intervals after that, silence is expected: peers wake at different times and must reconnect. */
+    private static final int RESUME_GRACE_BEATS = 6;
+
     private final NiceState state;
     private final NiceLimits limits;
     private final Join join;
@@ -33,6 +39,7 @@ public final class Nice implements TreeProtocol {
     private boolean started;
     private boolean left;
     private long nextBeatNanos = NEVER;
+    private long graceEndsNanos = Long.MIN_VALUE;
     /** Asking all phases anew after every message would cost more than most messages. */
     private long wakeNanos = NEVER;
     /** Whether the input at hand has left all timers as they were. */
@@ -83,7 +90,7 @@ public final class Nice implements TreeProtocol {
     }
 
     private long earliestTimer() {
-        long wake = Math.min(nextBeatNanos, join.wakeNanos());
+        long wake = Math.min(state.idle ? NEVER : nextBeatNanos, join.wakeNanos());
         wake = Math.min(wake, rendezvous.wakeNanos());
         wake = Math.min(wake, heartBeats.wakeNanos());
         return Math.min(wake, failure.wakeNanos());
@@ -139,7 +146,7 @@ public final class Nice implements TreeProtocol {
             // Everybody else waits for the rendezvous, so it must not wait for them.
             formAlone();
         }
-        if (state.now >= nextBeatNanos) {
+        if (!state.idle && state.now >= nextBeatNanos) {
             beat();
         }
         failure.tick();
@@ -149,15 +156,23 @@ public final class Nice implements TreeProtocol {
     }
 
     private void beat() {
-        if (state.now - nextBeatNanos > 2 * state.settings.beatNanos()) {
+        long lateNanos = state.now - nextBeatNanos;
+        state.overload.forget(state.now);
+        if (lateNanos > state.settings.beatNanos()) {
+            state.overload.add(state.now);
+        }
+        if (lateNanos > 2 * state.settings.beatNanos() || state.now < graceEndsNanos) {
             failure.forgetSilence();
         }
         nextBeatNanos = state.now + state.jittered(state.settings.beatNanos());
         state.peers.beat(state.layers);
         failure.beat();
         resize.beat();
-        leadership.beat();
-        refinement.beat();
+        if (state.overload.factor() == 1) {
+            // Under overload, round trips measure queues instead of distances, and optimising would add to the load.
+            leadership.beat();
+            refinement.beat();
+        }
         heartBeats.beat();
         state.offersDue = true;
     }
@@ -182,6 +197,19 @@ public final class Nice implements TreeProtocol {
             rendezvous.forget(peer);
             failure.onDead(peer);
             timers();
+        }
+    }
+
+    private void idleChanged(boolean idle) {
+        boolean resumes = state.idle && !idle && started;
+        state.idle = idle;
+        if (resumes) {
+            long beatNanos = state.settings.beatNanos();
+            nextBeatNanos = state.now + (long) (state.random.nextDouble() * RESUME_SPREAD_BEATS * beatNanos);
+            graceEndsNanos = state.now + RESUME_GRACE_BEATS * beatNanos;
+            failure.forgetSilence();
+            heartBeats.resume();
+            rendezvous.pollNow();
         }
     }
 
@@ -310,6 +338,12 @@ public final class Nice implements TreeProtocol {
         @Override
         public Boolean rttMeasured(Input.RttMeasured input) {
             state.peers.find(input.peer()).ifPresent(peer -> state.sample(peer, input.rttNanos()));
+            return true;
+        }
+
+        @Override
+        public Boolean idleChanged(Input.IdleChanged input) {
+            Nice.this.idleChanged(input.idle());
             return true;
         }
 

@@ -113,12 +113,12 @@ final class NiceFailureDetector {
     }
 
     private boolean isLeaderSilent(Cluster cluster) {
-        return state.now - cluster.leaderHeardNanos > state.settings.peerTimeoutNanos();
+        return state.now - cluster.leaderHeardNanos > state.patient(state.settings.peerTimeoutNanos());
     }
 
     private boolean isSilent(Cluster cluster, int index) {
         long patience = cluster.isLed() ? state.settings.peerTimeoutNanos() : state.settings.siblingTimeoutNanos();
-        return state.now - cluster.heardNanos(index) > patience;
+        return state.now - cluster.heardNanos(index) > state.patient(patience);
     }
 
     private void dropSilent(Cluster cluster) {
@@ -145,7 +145,7 @@ final class NiceFailureDetector {
             cluster.markDead(index);
         }
         cluster.refreshOwnRow();
-        long wait = (patienceBeats + ownRank(cluster)) * state.settings.beatNanos();
+        long wait = state.patient((patienceBeats + ownRank(cluster)) * state.settings.beatNanos());
         cluster.takeoverAtNanos = state.now + wait;
     }
 

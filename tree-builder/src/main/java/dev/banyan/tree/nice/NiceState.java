@@ -1,5 +1,6 @@
 package dev.banyan.tree.nice;
 
+import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
@@ -26,6 +27,13 @@ final class NiceState {
     List<NodeId> contacts = List.of();
     long now;
     boolean offersDue;
+
+    /** Whether the tree is idle. All its members then stop beating, and nobody is suspected. */
+    boolean idle;
+
+    /** Raised by late answers, late heartbeats and late timers; see {@link #patient}. */
+    final FalseAlarms overload = new FalseAlarms();
+
     private final Effects<Effect> effects = new Effects<>();
     private final long[] sequenceSentNanos = new long[SEQUENCES_KEPT];
     private int sequence;
@@ -102,6 +110,15 @@ final class NiceState {
         }
     }
 
+    /** Returns a timeout or a pause, extended while this member or its peers are overloaded. */
+    long patient(long usualNanos) {
+        return overload.factor() * usualNanos;
+    }
+
+    long queryTimeoutNanos() {
+        return patient(settings.queryTimeout().toNanos());
+    }
+
     int nextNonce() {
         return ++nonce;
     }
@@ -124,14 +141,16 @@ final class NiceState {
         if (rttNanos <= 0 || rttNanos > NiceLimits.MAX_RTT_MICROS * 1000) {
             return;
         }
+        if (rttNanos > queryTimeoutNanos()) {
+            overload.add(now);
+        }
         offersDue |= !peer.rtt.isKnown();
         peer.rtt.add(rttNanos);
     }
 
     /** Measures the way to a peer now, unless a probe is on its way. */
     void probe(Peer peer) {
-        boolean underWay = peer.probeSentNanos >= 0
-                && now - peer.probeSentNanos < settings.queryTimeout().toNanos();
+        boolean underWay = peer.probeSentNanos >= 0 && now - peer.probeSentNanos < queryTimeoutNanos();
         if (!underWay && !peer.id.equals(self)) {
             peer.probeNonce = nextNonce();
             peer.probeSentNanos = now;

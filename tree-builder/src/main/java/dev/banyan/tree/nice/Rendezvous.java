@@ -134,7 +134,7 @@ final class Rendezvous {
     }
 
     private boolean isPolling() {
-        return state.isTopLeader() && !join.isActive();
+        return state.isTopLeader() && !join.isActive() && !state.idle;
     }
 
     private boolean isFresh() {

@@ -37,4 +37,14 @@ public abstract class BuilderInputs implements Input.Visitor<Boolean> {
     public Boolean movesHeld(Input.MovesHeld input) {
         return false;
     }
+
+    @Override
+    public Boolean activity(Input.Activity input) {
+        return false;
+    }
+
+    @Override
+    public Boolean idleChanged(Input.IdleChanged input) {
+        return false;
+    }
 }

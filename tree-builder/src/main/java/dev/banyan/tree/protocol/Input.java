@@ -121,6 +121,22 @@ public sealed interface Input {
         }
     }
 
+    /** The node needs heartbeats at the full rate: now, and if {@code lasting}, until the next such input. */
+    record Activity(boolean lasting) implements Input {
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.activity(this);
+        }
+    }
+
+    /** Tells a builder that the whole tree has become idle, or active again. */
+    record IdleChanged(boolean idle) implements Input {
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.idleChanged(this);
+        }
+    }
+
     /** The node wants to leave the group gracefully; answered by the effect Left. */
     record LeaveRequested() implements Input {
         @Override
@@ -152,6 +168,10 @@ public sealed interface Input {
         R rttMeasured(RttMeasured input);
 
         R movesHeld(MovesHeld input);
+
+        R activity(Activity input);
+
+        R idleChanged(IdleChanged input);
 
         R leaveRequested(LeaveRequested input);
     }

@@ -40,6 +40,9 @@ public interface GroupActions {
     /** Sends over a tree link as {@link #send(int, TreeMessage)} does. */
     void send(int link, TransferMessage message);
 
+    /** Sets the interval of keep-alives on a tree link in nanoseconds, as soon as it is open; 0 for pings at the full rate. */
+    void pace(int link, long keepAliveNanos);
+
     /** Closes a tree link after its pending messages, or cancels the dial. The core receives no further event for it. */
     void close(int link, String reason);
 

@@ -89,6 +89,7 @@ public final class GroupCore {
     private final MemberTable memberTable;
     private final Contacts contacts;
     private final Departure departure;
+    private final Pacing pacing;
     private final TreeEffects treeEffects;
     private final TransferEffects transferEffects;
     /** What one part has to say to another: told when the part at hand has come to its end. */
@@ -105,6 +106,7 @@ public final class GroupCore {
     private boolean handling;
     private boolean root;
     private boolean movesHeld;
+    private long publishedBytes;
     private boolean registered;
 
     /**
@@ -128,7 +130,8 @@ public final class GroupCore {
         this.memberTable = new MemberTable(this.self);
         this.contacts = new Contacts(this.self, attachment, memberTable);
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
-        this.treeEffects = new TreeEffects(this, links, actions);
+        this.pacing = new Pacing(actions);
+        this.treeEffects = new TreeEffects(this, links, actions, pacing);
         this.transferEffects = new TransferEffects(this, links, actions, host.transfers());
     }
 
@@ -209,6 +212,7 @@ public final class GroupCore {
     public long nextWakeNanos() {
         long next = Math.min(attachment.nextWakeNanos(), directoryWakeNanos);
         next = Math.min(next, Math.min(departure.nextWakeNanos(), contacts.nextWakeNanos()));
+        next = Math.min(next, pacing.nextWakeNanos());
         next = state == null ? next : Math.min(next, state.nextWakeNanos());
         return streams == null ? next : Math.min(next, streams.core().nextWakeNanos());
     }
@@ -278,14 +282,18 @@ public final class GroupCore {
         finish();
     }
 
-    /** A tree link that was dialled or accepted is open. */
-    public void linkOpened(long now, int number) {
+    /** A tree link that was dialled or accepted is open, with that protocol version. */
+    public void linkOpened(long now, int number, int version) {
         TreeLink link = links.get(number);
         if (link == null || link.open) {
             return;
         }
         begin(now);
         link.open = true;
+        link.older = version < WireVersions.EDGES;
+        if (link.older) {
+            pacing.olderLinksChanged(now, 1);
+        }
         carryOut(directory.neighbourUp(now, link.peer, link.role));
         tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role));
         tellState(core -> core.linkOpened(now, number, link.role == LinkRole.PARENT));
@@ -316,6 +324,9 @@ public final class GroupCore {
     /** A tree link is no more. */
     void lose(TreeLink link, boolean processGone) {
         links.remove(link);
+        if (link.older) {
+            pacing.olderLinksChanged(nowNanos, -1);
+        }
         if (link.open) {
             carryOut(directory.neighbourDown(nowNanos, link.peer));
             tellStreams((core, at) -> core.linkClosed(at, link.number, processGone));
@@ -352,6 +363,9 @@ public final class GroupCore {
     public void received(long now, int number, TreeMessage message) {
         TreeLink link = links.get(number);
         if (link != null) {
+            if (link.role == LinkRole.PARENT) {
+                pacing.passedDown(link, message);
+            }
             mail(now, link.peer, message);
         }
     }
@@ -380,6 +394,7 @@ public final class GroupCore {
     /** Writes this node's value in a table; see {@link StateCore#put}. */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
         begin(now);
+        pacing.dataSent(now);
         Optional<String> refusal = values().put(now, table, writtenMillis, value);
         finish();
         return refusal;
@@ -388,6 +403,7 @@ public final class GroupCore {
     /** Asks all members; see {@link StateCore#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
         begin(now);
+        pacing.dataSent(now);
         values().ask(now, question, members);
         finish();
     }
@@ -494,6 +510,7 @@ public final class GroupCore {
     /** The moment of {@link #nextWakeNanos} has come, or an earlier one. */
     public void tick(long now) {
         begin(now);
+        pacing.takeActivity().ifPresent(this::tellTree);
         if (attachment.nextWakeNanos() <= now) {
             tellTree(new Input.Tick());
         }
@@ -516,6 +533,10 @@ public final class GroupCore {
 
     /** Live streams have moved, perhaps to where nothing is left to wait for. */
     private void streamsMoved(long now) {
+        if (streams != null && streams.core().publishedBytes() != publishedBytes) {
+            publishedBytes = streams.core().publishedBytes();
+            pacing.dataSent(now);
+        }
         if (!departure.awaitsStreams()) {
             return;
         }
@@ -553,6 +574,7 @@ public final class GroupCore {
         for (int i = 0; i < effects.size(); i++) {
             effects.get(i).accept(treeEffects);
         }
+        pacing.treeIs(attachment.isIdle());
         tellOfMembers();
     }
 
@@ -632,6 +654,7 @@ public final class GroupCore {
         boolean hold = directory.isUnderWay();
         if (hold != movesHeld) {
             movesHeld = hold;
+            pacing.transferring(nowNanos, hold);
             later.add(() -> tellTree(new Input.MovesHeld(hold)));
         }
     }

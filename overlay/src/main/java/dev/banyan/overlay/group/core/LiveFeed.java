@@ -82,8 +82,8 @@ public final class LiveFeed {
         } finally {
             running = false;
         }
-        host.settled();
         moved.accept(nowNanos);
+        host.settled();
     }
 
     /** Nothing is told any more. */

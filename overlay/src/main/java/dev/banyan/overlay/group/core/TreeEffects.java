@@ -10,8 +10,10 @@ final class TreeEffects implements Effect.Visitor {
     private final GroupCore group;
     private final TreeLinks links;
     private final GroupActions actions;
+    private final Pacing pacing;
 
-    TreeEffects(GroupCore group, TreeLinks links, GroupActions actions) {
+    TreeEffects(GroupCore group, TreeLinks links, GroupActions actions, Pacing pacing) {
+        this.pacing = pacing;
         this.group = group;
         this.links = links;
         this.actions = actions;
@@ -27,6 +29,7 @@ final class TreeEffects implements Effect.Visitor {
         TreeLink link = links.to(effect.to());
         if (link != null && link.isWritable()) {
             actions.send(link.number, effect.message());
+            pacing.passedDown(link, effect.message());
         }
     }
 

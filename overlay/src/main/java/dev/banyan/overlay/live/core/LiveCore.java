@@ -33,6 +33,8 @@ public final class LiveCore {
     /** An input has come since everything was put in order. */
     private boolean unsettled;
 
+    private long publishedBytes;
+
     /**
      * A node without neighbours.
      *
@@ -203,6 +205,7 @@ public final class LiveCore {
         }
         stream.have += bytes;
         state.flowBytes += bytes;
+        publishedBytes += bytes;
         stream.appended(last, nextEnd, retention.markStepBytes());
         state.touch(stream);
         unsettled = true;
@@ -318,6 +321,11 @@ public final class LiveCore {
                 state.memory.usedBytes(),
                 state.memory.sharedBytes(),
                 stats());
+    }
+
+    /** The bytes that this node's publishers have written so far. */
+    public long publishedBytes() {
+        return publishedBytes;
     }
 
     /** The topics that it knows, by name. */

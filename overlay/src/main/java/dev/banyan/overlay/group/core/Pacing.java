@@ -1,0 +1,77 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
+import dev.banyan.tree.attach.AttachMessage;
+import dev.banyan.tree.protocol.Input;
+import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Tells the tree when this node needs heartbeats at the full rate, and lets its links and builder follow the tree's rate. */
+final class Pacing {
+    /** Data is reported at most this often, so that a message costs only a comparison. */
+    private static final long DATA_GAP_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Keep-alives detect a frozen neighbour, so they are more frequent than the heartbeats of an idle tree. */
+    private static final int KEEP_ALIVES_PER_HEARTBEAT = 2;
+
+    private final GroupActions actions;
+    private long dueNanos = TreeProtocol.NEVER;
+    private long nextDataNanos = Long.MIN_VALUE;
+    private boolean transferring;
+    private int olderLinks;
+    private boolean idle;
+
+    Pacing(GroupActions actions) {
+        this.actions = actions;
+    }
+
+    /** This node has published a message, changed a value or asked a question. */
+    void dataSent(long nowNanos) {
+        if (nowNanos >= nextDataNanos) {
+            nextDataNanos = nowNanos + DATA_GAP_NANOS;
+            dueNanos = nowNanos;
+        }
+    }
+
+    /** A transfer has begun on this node, or the last one has ended. */
+    void transferring(long nowNanos, boolean underWay) {
+        transferring = underWay;
+        dueNanos = nowNanos;
+    }
+
+    /** Counts links to nodes of version 4. Such a node needs the full rate, so its neighbours keep the tree active. */
+    void olderLinksChanged(long nowNanos, int change) {
+        olderLinks += change;
+        dueNanos = nowNanos;
+    }
+
+    long nextWakeNanos() {
+        return dueNanos;
+    }
+
+    /** Returns the input for the tree, if one is due. */
+    Optional<Input> takeActivity() {
+        if (dueNanos == TreeProtocol.NEVER) {
+            return Optional.empty();
+        }
+        dueNanos = TreeProtocol.NEVER;
+        return Optional.of(new Input.Activity(transferring || olderLinks > 0));
+    }
+
+    /** A message went from a parent to its child. Both ends of the link change their rate with the same message. */
+    void passedDown(TreeLink link, TreeMessage message) {
+        if (message instanceof AttachMessage.Pace pace) {
+            actions.pace(link.number, pace.intervalNanos() / KEEP_ALIVES_PER_HEARTBEAT);
+        }
+    }
+
+    /** Tells the builder if the tree has become idle or active. */
+    void treeIs(boolean nowIdle) {
+        if (nowIdle != idle) {
+            idle = nowIdle;
+            actions.tellBuilder(new Input.IdleChanged(nowIdle));
+        }
+    }
+}

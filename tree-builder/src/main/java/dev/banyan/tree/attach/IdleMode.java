@@ -1,0 +1,99 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+
+/**
+ * Slows the root heartbeat down while nothing happens in the tree. Members report activity towards the root, which
+ * decides for the whole tree and announces each change with a {@link AttachMessage.Pace}.
+ */
+final class IdleMode {
+    /** The minimum time between two reports to one parent, however many descendants are active. */
+    private static final long REPORT_GAP_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** How often lasting activity is reported within the time after which the tree would become idle. */
+    private static final int REPORTS_PER_TIMEOUT = 4;
+
+    private final AttachContext context;
+    private final Place place;
+    private final RootDuty rootDuty;
+    private final long afterNanos;
+    private boolean lasting;
+    private long activeAtNanos;
+    private long nextReportNanos = Long.MIN_VALUE;
+
+    IdleMode(AttachContext context, Place place, RootDuty rootDuty) {
+        this.context = context;
+        this.place = place;
+        this.rootDuty = rootDuty;
+        this.afterNanos = context.settings.idle().after().toNanos();
+    }
+
+    /** Records activity of the host, which continues until the next call if it is {@code lasting}. */
+    void hostActive(boolean nowLasting) {
+        lasting = nowLasting;
+        active();
+    }
+
+    /** Records that something in this node's subtree needs the full rate now. */
+    void active() {
+        activeAtNanos = context.now();
+        NodeId parent = place.parent();
+        if (place.isRoot()) {
+            if (place.isIdle()) {
+                pace(0);
+                rootDuty.beatNow();
+            }
+        } else if (parent != null && context.now() >= nextReportNanos && (afterNanos > 0 || place.isIdle())) {
+            nextReportNanos = context.now() + REPORT_GAP_NANOS;
+            context.sendOnLink(parent, new AttachMessage.Active());
+        }
+    }
+
+    /**
+     * This node has a new parent, or has become the root. It runs at the full rate until a parent says otherwise.
+     *
+     * @param optimisation whether it merely moved to a better position, which does not wake the tree
+     */
+    void placeChanged(boolean optimisation) {
+        pace(0);
+        nextReportNanos = context.now();
+        if (lasting || !optimisation) {
+            active();
+        }
+    }
+
+    /** Adopts the parent's pace. */
+    void announced(AttachMessage.Pace announced) {
+        pace(announced.intervalNanos());
+        if (place.isIdle()) {
+            nextReportNanos = context.now();
+            if (lasting) {
+                active();
+            }
+        }
+    }
+
+    private void pace(long intervalNanos) {
+        if (intervalNanos != place.idleIntervalNanos()) {
+            place.pace(intervalNanos);
+            rootDuty.passOn(new AttachMessage.Pace(intervalNanos));
+        }
+    }
+
+    /** The root needs no timer to become idle, because it wakes for every heartbeat. */
+    long nextWakeNanos() {
+        return lasting && afterNanos > 0 ? activeAtNanos + afterNanos / REPORTS_PER_TIMEOUT : Long.MAX_VALUE;
+    }
+
+    void tick() {
+        if (context.now() >= nextWakeNanos()) {
+            active();
+        }
+        if (place.isRoot() && afterNanos > 0 && context.now() - activeAtNanos >= afterNanos) {
+            pace(Math.max(
+                    context.settings.idle().beaconInterval().toNanos(),
+                    context.settings.beaconInterval().toNanos()));
+        }
+    }
+}

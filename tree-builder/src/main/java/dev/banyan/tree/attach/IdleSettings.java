@@ -1,0 +1,35 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+
+/**
+ * When a tree counts as idle, and how slow its heartbeats are then. The root's values apply to the whole tree.
+ *
+ * @param after time without data, joins and repairs after which the tree is idle; zero for never, otherwise at least 5 s
+ * @param beaconInterval time between two root heartbeats of an idle tree; at most {@link #INTERVAL_MAX}
+ */
+public record IdleSettings(Duration after, Duration beaconInterval) {
+    /** The longest interval that a member accepts from its parent. */
+    public static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+
+    /** Members report their activity only about once a second. */
+    private static final Duration AFTER_MIN = Duration.ofSeconds(5);
+
+    /** Reads the section {@code banyan.tree.attach}. */
+    static IdleSettings from(Section attach) {
+        // Long enough for the tree builder to settle after the last join.
+        Duration after = attach.duration("idle-after", Duration.ofSeconds(20));
+        if (!after.isZero() && after.compareTo(AFTER_MIN) < 0) {
+            throw attach.bad(
+                    "idle-after",
+                    "must be 0 (never idle) or at least " + Durations.text(AFTER_MIN) + ", was "
+                            + Durations.text(after));
+        }
+        // A frozen parent goes unnoticed for half of this, plus 750 ms.
+        Duration interval = attach.durationBetween(
+                Duration.ofMillis(1), INTERVAL_MAX, "idle-beacon-interval", Duration.ofSeconds(2));
+        return new IdleSettings(after, interval);
+    }
+}
