@@ -188,4 +188,16 @@ class IdleSimulationTest {
 
         SimGroups.becomesOneTree(group, Duration.ofSeconds(20));
     }
+
+    @Test
+    void aRootThatLeavesAnIdleGroupIsReplacedAtOnce() {
+        SimGroup group = idle(1, LAN);
+
+        group.leave(0);
+
+        within(
+                group,
+                Duration.ofSeconds(1),
+                () -> group.node(0).isEmpty() && group.notOneTree().isEmpty());
+    }
 }

@@ -2,6 +2,7 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
@@ -70,5 +71,28 @@ class OverloadSimulationTest {
                 .allMatch(changed -> changed.to().isPresent());
         assertThat(mail(simulation) - mailBefore).as(rerun).isLessThan(4 * MEMBERS * HALF.toSeconds());
         SimGroups.becomesOneTree(group, Duration.ofSeconds(20));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aStarvedSuccessorDoesNotDeposeAHealthyRoot(long seed) {
+        SimGroup group =
+                SimGroups.grown(SimGroups.withNice(seed, 4), 16, Duration.ofSeconds(2), 1, Duration.ofSeconds(10));
+        NodeId successor = group.node(0)
+                .orElseThrow()
+                .attachment()
+                .successor()
+                .orElseThrow()
+                .id();
+        List<TreeEvent> changes = new ArrayList<>();
+        group.observe((now, node, event) -> changes.add(event));
+
+        starve(group.simulation(), SimNames.index(successor), new SplittableRandom(seed));
+        group.simulation().runFor(HALF);
+
+        assertThat(changes)
+                .as(SimGroups.rerun(group.simulation()))
+                .isNotEmpty()
+                .noneMatch(TreeEvent.RootChanged.class::isInstance);
     }
 }
