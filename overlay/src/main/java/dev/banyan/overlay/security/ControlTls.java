@@ -14,9 +14,17 @@ import scala.Option;
 final class ControlTls implements SSLEngineProvider {
     private final Supplier<TlsContexts> contexts;
 
-    /** @param contexts by the JDK; asked for each connection, since certificates are replaced while the node runs */
-    ControlTls(Supplier<TlsContexts> contexts) {
+    private ControlTls(Supplier<TlsContexts> contexts) {
         this.contexts = contexts;
+    }
+
+    /**
+     * Returns the interface type. If the caller converted to it, verifying the caller would load a class of Pekko Remote on edge nodes.
+     *
+     * @param contexts by the JDK; asked for each connection, since certificates are replaced while the node runs
+     */
+    static SSLEngineProvider of(Supplier<TlsContexts> contexts) {
+        return new ControlTls(contexts);
     }
 
     @Override

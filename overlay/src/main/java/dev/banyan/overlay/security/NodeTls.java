@@ -80,7 +80,7 @@ public final class NodeTls implements AutoCloseable {
 
     /** For the control channel: by the same credentials, and by the JDK. */
     public SSLEngineProvider control() {
-        return new ControlTls(() -> present().control());
+        return ControlTls.of(() -> present().control());
     }
 
     /**
