@@ -52,9 +52,13 @@ class EdgeSimulationTest {
 
         // No seed is left, and each side forgets the other.
         fleet.partition(0.4);
+        long beganNanos = fleet.simulation.nowNanos();
+        fleet.simulation.runFor(Duration.ofSeconds(20));
+        assertThat(fleet.simulation.settlePartitions()).isTrue();
         for (int minute = 1; minute <= 10; minute++) {
-            fleet.simulation.runFor(MINUTE);
-            progress.accept("partition, minute " + minute + ": " + fleet.roots() + " roots");
+            fleet.simulation.runUntil(beganNanos + minute * MINUTE.toNanos());
+            progress.accept("partition, minute " + minute + ": " + fleet.roots() + " roots, "
+                    + fleet.simulation.eventCount() + " events so far");
         }
         assertThat(fleet.roots()).isEqualTo(2);
         fleet.simulation.healAll();
@@ -72,10 +76,10 @@ class EdgeSimulationTest {
     private static String outcome(String event, EdgeFleet fleet, Duration took) {
         return String.format(
                 Locale.ROOT,
-                "%s: one tree and correct member lists after %d s; %,d wrong verdicts received so far",
+                "%s: one tree and correct member lists after %d s; %,d events so far",
                 event,
                 took.toSeconds(),
-                fleet.falselyGone());
+                fleet.simulation.eventCount());
     }
 
     @Test
@@ -119,6 +123,20 @@ class EdgeSimulationTest {
         assertThat(fleet.falselyGone())
                 .as("each hears of the one that was cut off")
                 .isLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void aMemberThatWasAloneForAnHourReturnsWithoutAnyCoreNode() {
+        EdgeFleet fleet = running(8);
+        EdgeFleet.CORES.forEach(fleet.group::crash);
+        fleet.settle(MINUTE);
+        fleet.simulation.partition(List.of(7), List.of(3, 4, 5, 6));
+        fleet.simulation.runFor(Duration.ofSeconds(20));
+        assertThat(fleet.simulation.settlePartitions()).isTrue();
+        fleet.simulation.runFor(Duration.ofMinutes(65));
+        assertThat(fleet.lists(7, 3) || fleet.lists(3, 7)).isFalse();
+        fleet.simulation.healAll();
+        fleet.settle(MINUTE);
     }
 
     @Test

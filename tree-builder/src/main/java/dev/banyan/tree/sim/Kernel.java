@@ -53,6 +53,22 @@ final class Kernel {
         }
     }
 
+    /** See {@link Simulation#settlePartitions}. */
+    boolean settlePartitions() {
+        for (int i = 0; i < nodeCount; i++) {
+            NodeState state = nodes[i];
+            if (state != null && state.alive) {
+                for (SimLinkEnd end : state.links.byId()) {
+                    if (end.state == SimLinkEnd.State.OPEN && network.isBlocked(i, end.peerNode)) {
+                        return false;
+                    }
+                }
+            }
+        }
+        network.settlePartitions();
+        return true;
+    }
+
     int nodeCount() {
         return nodeCount;
     }

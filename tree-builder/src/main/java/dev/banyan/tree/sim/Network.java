@@ -14,6 +14,7 @@ final class Network {
     private final long retransmitNanos;
     private final PairClock datagramOrder = new PairClock();
     private final List<SimPartition> partitions = new ArrayList<>();
+    private boolean partitionsSettled;
 
     Network(SimSettings settings, SimDelay delay, RandomGenerator random, SimMetrics metrics) {
         this.settings = settings;
@@ -26,6 +27,12 @@ final class Network {
 
     void add(SimPartition partition) {
         partitions.add(partition);
+        partitionsSettled = false;
+    }
+
+    /** No open link crosses a partition, and none can be opened. */
+    void settlePartitions() {
+        partitionsSettled = true;
     }
 
     boolean remove(SimPartition partition) {
@@ -47,7 +54,7 @@ final class Network {
 
     /** Whether links carry everything at once and in its plain time. */
     boolean isCalm() {
-        return partitions.isEmpty() && jitterNanos == 0 && settings.linkLoss() == 0;
+        return (partitions.isEmpty() || partitionsSettled) && jitterNanos == 0 && settings.linkLoss() == 0;
     }
 
     boolean losesDatagram() {

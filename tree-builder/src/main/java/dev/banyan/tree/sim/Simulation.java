@@ -120,6 +120,16 @@ public final class Simulation implements SimView {
         return partition;
     }
 
+    /**
+     * Lets the network be {@linkplain #isCalm calm} during the current partitions, which makes a long one cheaper to simulate.
+     *
+     * @return false, without effect, while an open link still crosses a partition
+     */
+    public boolean settlePartitions() {
+        requireOutside();
+        return kernel.settlePartitions();
+    }
+
     /** Ends a partition; ending it twice does nothing. What links held arrives in order, one way later. */
     public void heal(SimPartition partition) {
         requireOutside();
@@ -231,7 +241,7 @@ public final class Simulation implements SimView {
     }
 
     /**
-     * Whether a message on a link arrives exactly one way later: no node is frozen, no partition stands, no uplink is limited, and
+     * Whether a message on a link arrives exactly one way later: no node is frozen, every partition is {@linkplain #settlePartitions settled}, no uplink is limited, and
      * links neither jitter nor lose. Then a process that would only find its neighbours alive may leave that out, until it is
      * {@link SimProcess#disturbed}. What crashes or is cut tells its peers at any time.
      */

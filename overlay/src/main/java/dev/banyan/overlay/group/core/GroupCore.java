@@ -103,6 +103,8 @@ public final class GroupCore {
     private @Nullable StateCore state;
     private long nowNanos;
     private long directoryWakeNanos = TreeProtocol.NEVER;
+    private long stateWakeNanos;
+    private boolean stateWakeKnown;
     private boolean handling;
     private boolean root;
     private boolean movesHeld;
@@ -213,7 +215,7 @@ public final class GroupCore {
         long next = Math.min(attachment.nextWakeNanos(), directoryWakeNanos);
         next = Math.min(next, Math.min(departure.nextWakeNanos(), contacts.nextWakeNanos()));
         next = Math.min(next, pacing.nextWakeNanos());
-        next = state == null ? next : Math.min(next, state.nextWakeNanos());
+        next = Math.min(next, stateWakeNanos());
         return streams == null ? next : Math.min(next, streams.core().nextWakeNanos());
     }
 
@@ -424,6 +426,7 @@ public final class GroupCore {
 
     /** There are none before somebody writes one, so that a group without them costs nothing. */
     private StateCore values() {
+        stateWakeKnown = false;
         StateCore there = state;
         if (there == null) {
             there = new StateCore(self, settings.state(), stateActions, new FromMemberTable());
@@ -473,8 +476,17 @@ public final class GroupCore {
 
     private void tellState(Consumer<StateCore> input) {
         if (state != null) {
-            input.accept(state);
+            input.accept(values());
         }
+    }
+
+    /** Cached, because the host asks after every input and few inputs concern the state. */
+    private long stateWakeNanos() {
+        if (!stateWakeKnown) {
+            stateWakeKnown = true;
+            stateWakeNanos = state == null ? TreeProtocol.NEVER : state.nextWakeNanos();
+        }
+        return stateWakeNanos;
     }
 
     private List<NodeId> members() {
@@ -521,8 +533,8 @@ public final class GroupCore {
         if (there != null && there.core().nextWakeNanos() <= now) {
             there.tell(now, LiveCore::tick);
         }
-        if (state != null && state.nextWakeNanos() <= now) {
-            state.tick(now);
+        if (stateWakeNanos() <= now) {
+            values().tick(now);
         }
         if (contacts.nextWakeNanos() <= now) {
             updateContacts();

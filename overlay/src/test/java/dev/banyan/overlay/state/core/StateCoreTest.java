@@ -511,6 +511,24 @@ class StateCoreTest {
     }
 
     @Test
+    void theMemberTableAndTheValuesHaveSeparateBudgets() {
+        settings = LITTLE_ROOM;
+        Member root = member("root", 1);
+        assertThat(root.core.put(now, "t", 0, Optional.of(new Value(new byte[3900]))))
+                .isEmpty();
+        for (int i = 0; i < 50; i++) {
+            Member other = member("other" + i, 1);
+            other.core.put(now, StateCore.MEMBER_TABLE, 0, Optional.of(new Value(new byte[100])));
+            connect(root, other);
+        }
+        pass(SECOND);
+        assertThat(members).allSatisfy(member -> {
+            assertThat(member.known).hasSize(51);
+            assertThat(member.refused).isEmpty();
+        });
+    }
+
+    @Test
     void aValueThatWasRefusedComesOnceThereIsRoom() {
         Member root = member("root", 1);
         List<Member> others = new ArrayList<>();
