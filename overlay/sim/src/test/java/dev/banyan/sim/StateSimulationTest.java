@@ -259,20 +259,27 @@ class StateSimulationTest {
         SimGroup group = large(members);
         Audience audience = new Audience("n" + members / 2);
         group.watchValues(audience);
+        becomeIdle(group);
         long calm = messagesWithinFiveSeconds(group);
         Optional<Value> value = Optional.of(new Value(new byte[1024]));
         allWrite(group, members, value);
         assertThat(audience.members).isEqualTo(members);
+        becomeIdle(group);
         double idleBytes = bytesPerMemberAndSecond(group);
         long idle = messagesWithinFiveSeconds(group);
         assertThat(idle).as("with values").isCloseTo(calm, withinPercentage(1));
+        // The first change also restores the full rate of heartbeats.
         group.put(members / 2, TABLE, value);
-        long change = messagesWithinFiveSeconds(group) - idle;
+        group.simulation().runFor(Duration.ofSeconds(3));
+        long active = messagesWithinFiveSeconds(group);
+        group.put(members / 2, TABLE, value);
+        long change = messagesWithinFiveSeconds(group) - active;
         assertThat(change).isLessThanOrEqualTo((long) (1.2 * members));
         assertThat(audience.members).isEqualTo(members);
         if (members > FEW) {
             SimGroup few = large(FEW);
             allWrite(few, FEW, value);
+            becomeIdle(few);
             double idleBytesOfFew = bytesPerMemberAndSecond(few);
             reporter.publishEntry("messages of a change, for each member", Double.toString((double) change / members));
             reporter.publishEntry(
@@ -280,6 +287,11 @@ class StateSimulationTest {
                     idleBytesOfFew + ", " + idleBytes);
             assertThat(idleBytes).isLessThanOrEqualTo(1.1 * idleBytesOfFew);
         }
+    }
+
+    private static void becomeIdle(SimGroup group) {
+        group.simulation().runFor(Duration.ofSeconds(25));
+        assertThat(group.alive()).allMatch(node -> node.attachment().isIdle());
     }
 
     private static SimGroup large(int members) {
@@ -367,6 +379,7 @@ class StateSimulationTest {
         Book book = new Book(group);
         book.put(5);
         simulation.runFor(Duration.ofSeconds(1));
+        becomeIdle(group);
         long calm = messagesWithinFiveSeconds(group);
         long now = simulation.nowNanos();
         for (int i = 0; i < 5000; i++) {

@@ -18,12 +18,6 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int LONELY_FAILURES = 3;
 
-    /** When an idle tree wakes, first beats are spread over this many intervals, so that their dials do not delay the data. */
-    private static final int RESUME_SPREAD_BEATS = 4;
-
-    /** For this many intervals after that, silence is expected: peers wake at different times and must reconnect. */
-    private static final int RESUME_GRACE_BEATS = 6;
-
     private final NiceState state;
     private final NiceLimits limits;
     private final Join join;
@@ -204,9 +198,11 @@ public final class Nice implements TreeProtocol {
         boolean resumes = state.idle && !idle && started;
         state.idle = idle;
         if (resumes) {
-            long beatNanos = state.settings.beatNanos();
-            nextBeatNanos = state.now + (long) (state.random.nextDouble() * RESUME_SPREAD_BEATS * beatNanos);
-            graceEndsNanos = state.now + RESUME_GRACE_BEATS * beatNanos;
+            // First beats are spread out, so that their dials do not delay the data, but a newcomer must not time out.
+            long spreadNanos = state.settings.peerTimeoutBeats() * state.settings.beatNanos();
+            nextBeatNanos = state.now + (long) (state.random.nextDouble() * spreadNanos);
+            // Peers wake at different times, and have to reconnect.
+            graceEndsNanos = state.now + 2 * spreadNanos;
             failure.forgetSilence();
             heartBeats.resume();
             rendezvous.pollNow();
