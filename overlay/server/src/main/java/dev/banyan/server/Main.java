@@ -30,6 +30,7 @@ import dev.banyan.server.cli.node.LeaveCommand;
 import dev.banyan.server.cli.node.LimitsCommand;
 import dev.banyan.server.cli.node.NodeCommand;
 import dev.banyan.server.cli.node.ReloadCommand;
+import dev.banyan.server.cli.node.ResetEdgesCommand;
 import dev.banyan.server.cli.node.VersionCommand;
 import dev.banyan.server.cli.transfer.ReceiveCommand;
 import dev.banyan.server.cli.transfer.ReleasesCommand;
@@ -84,6 +85,7 @@ public final class Main implements Runnable {
                         .with("reload", ReloadCommand.class)
                         .with("limits", LimitsCommand.class)
                         .with("leave", LeaveCommand.class)
+                        .with("reset-edges", ResetEdgesCommand.class)
                         .with("ca", CaCommand.class)
                         .with("completion", CompletionCommand.class)
                         .with("version", VersionCommand.class),

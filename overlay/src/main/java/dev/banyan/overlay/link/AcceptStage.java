@@ -73,7 +73,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void check(Hello said) throws HandshakeException {
         connection.requireProof(said.from().name());
-        Optional<String> obstacle = WireVersions.OWN.obstacle(self, said.versions(), said.from());
+        Optional<String> obstacle = runtime.versions().obstacle(self, said.versions(), said.from());
         if (obstacle.isPresent()) {
             throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
         }
@@ -178,7 +178,7 @@ final class AcceptStage implements Stage, OfferedLink {
         finishHandshake();
         String peer = hello == null ? connection.remote() : hello.from().toString();
         runtime.fault(peer, reason, text);
-        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
+        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, runtime.versions(), redirects);
         ByteBuf frame =
                 FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
         if (reason == LinkReason.BUSY) {

@@ -216,6 +216,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Any thread. */
+    void versionsChanged() {
+        if (!elsewhere(this::versionsChanged)) {
+            stage.versionsChanged();
+        }
+    }
+
     /** Whether the connection has moved since it was asked for its event loop; then the task is done there. */
     private boolean elsewhere(Runnable task) {
         boolean moved = !loop().inEventLoop();

@@ -78,7 +78,7 @@ final class DialStage implements Stage {
                 && answering.incarnation() > hello.to().incarnation();
         String text = refused.text();
         if (refused.reason() == LinkReason.VERSION_MISMATCH) {
-            text = WireVersions.OWN
+            text = runtime.versions()
                     .obstacle(hello.from(), refused.versions(), answering)
                     .orElse(text);
             runtime.fault(answering.toString(), refused.reason(), text);

@@ -3,6 +3,7 @@ package dev.banyan.overlay.link;
 import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +33,7 @@ final class LinkRuntime {
     private final PendingConnections<AcceptStage> handshakes;
 
     private volatile Identity identity;
+    private volatile WireVersions versions = WireVersions.OWN;
     private volatile boolean stopping;
 
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
@@ -62,6 +64,15 @@ final class LinkRuntime {
 
     void identify(NodeId self) {
         identity = new Identity(identity.cluster(), self);
+    }
+
+    /** The protocol versions that this node speaks now. */
+    WireVersions versions() {
+        return versions;
+    }
+
+    void versions(WireVersions spoken) {
+        versions = spoken;
     }
 
     /** Who this node is in a group. */

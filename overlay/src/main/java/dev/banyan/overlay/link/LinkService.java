@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -254,6 +255,16 @@ public final class LinkService implements AutoCloseable {
         runtime.selfByGroup().put(group, self);
     }
 
+    /** Speaks only these protocol versions from now on, and closes the links of older ones. Does not block. */
+    public void speak(WireVersions versions) {
+        runtime.versions(versions);
+        try {
+            runtime.connections().forEach(Connection::versionsChanged);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the links of {} have stopped", runtime.identity().node());
+        }
+    }
+
     /** The life that the node had in this group is over. */
     public void left(NodeId self, String group) {
         runtime.selfByGroup().remove(group, self);
@@ -270,8 +281,8 @@ public final class LinkService implements AutoCloseable {
         EventLoop loop = listener.loop().orElseGet(this::nextLoop);
         NodeId self = runtime.selfIn(group);
         Hello hello = new Hello(
-                WireVersions.OWN.oldest(),
-                WireVersions.OWN.newest(),
+                runtime.versions().oldest(),
+                runtime.versions().newest(),
                 runtime.identity().cluster(),
                 group,
                 self,

@@ -87,6 +87,17 @@ final class OpenLink implements Link, Stage {
         if (!link.isMail()) {
             link.live();
         }
+        // They may have changed during the handshake.
+        link.versionsChanged();
+    }
+
+    @Override
+    public void versionsChanged() {
+        if (version() < runtime.versions().oldest()) {
+            runtime.versions()
+                    .obstacle(runtime.identity().node(), new WireVersions(version(), version()), peer())
+                    .ifPresent(obstacle -> fail(LinkReason.VERSION_MISMATCH, obstacle));
+        }
     }
 
     private boolean isMail() {

@@ -20,6 +20,9 @@ interface Stage {
     /** The socket has given its first bytes, which may be those of TLS. */
     default void firstBytes() {}
 
+    /** {@link LinkRuntime#versions} has changed. */
+    default void versionsChanged() {}
+
     /** The socket takes bytes again. */
     default void socketWritable() {}
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.membership.core.ClusterPeer;
 import dev.banyan.overlay.membership.core.ClusterPicture;
 import dev.banyan.overlay.membership.core.ClusterSize;
+import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.membership.core.MembershipCore;
 import dev.banyan.overlay.membership.core.MembershipEffect;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -57,6 +58,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     /** The node is being stopped: whatever the cluster does now is meant. */
     public record Leaving() implements Command {}
+
+    /** {@link CoreNodes} has something to tell other members, which should not wait for the next tick. */
+    public record Synchronise() implements Command {}
 
     /** The node's ActorSystem is about to be replaced: the actor stops, the core stays for the next one. */
     public record HandOver(ActorRef<Done> replyTo) implements Command {}
@@ -125,8 +129,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * What nodes say of themselves before they have to do with each other.
      *
      * @param cluster its own, so that the other one finds the way there even if it knows nobody
+     * @param core absent before protocol 5, and from a probe of {@code banyan doctor}
      */
-    public record Greeting(WireVersions versions, ClusterSize cluster) {}
+    public record Greeting(WireVersions versions, ClusterSize cluster, Optional<CoreGreeting> core) {}
 
     /** Another member asks which groups this node is in. */
     public record GroupsAsked(ActorRef<Command> replyTo) implements Command {}
@@ -158,7 +163,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param host carries out what concerns the whole node: rebuild, give up, restored, remember; on the actor's thread, must not block
      * @param nanoClock monotonic time
      */
-    public record Wiring(MembershipCore core, Consumer<MembershipEffect> host, LongSupplier nanoClock) {}
+    public record Wiring(
+            MembershipCore core, CoreNodes coreNodes, Consumer<MembershipEffect> host, LongSupplier nanoClock) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
@@ -168,12 +174,21 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private static final int PORT_MAX = 65_535;
     private static final String NAME_ROLE = "name:";
+    private static final String PROTOCOL_ROLE = "protocol:";
+
+    /** What members speak that have no {@link #PROTOCOL_ROLE}. */
+    private static final int PROTOCOL_WITHOUT_ROLE = 4;
+
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** Nodes that start at the same time meet sooner: for so long a node that looks for its cluster asks more often. */
     private static final int EARLY_TICKS = 40;
 
     private static final Duration EARLY_TICK = Duration.ofMillis(250);
+
+    private static final String BECAUSE_OF_EDGES =
+            ". The cluster has admitted edge nodes, which cannot work with earlier releases; to downgrade instead,"
+                    + " stop all edge nodes and run 'banyan reset-edges'";
 
     private final Wiring wiring;
     private final Cluster cluster;
@@ -197,6 +212,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK);
+        wiring.coreNodes().started();
         run(wiring.core().started(now()));
     }
 
@@ -205,9 +221,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Membership(context, timers, wiring)));
     }
 
-    /** The role by which members of the cluster know each other's node names. */
-    public static String roleOf(String nodeName) {
-        return NAME_ROLE + nodeName;
+    /** The roles by which members of the cluster know each other's node names and protocol versions. */
+    public static List<String> rolesOf(String nodeName) {
+        return List.of(NAME_ROLE + nodeName, PROTOCOL_ROLE + WireVersions.OWN.newest());
     }
 
     @Override
@@ -217,6 +233,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Gathered.class, m -> tellGathered())
                 .onMessage(Removed.class, m -> onRemoved())
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
+                .onMessage(Synchronise.class, m -> synchronise())
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(Look.class, this::onLook)
@@ -251,7 +268,26 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         } else {
             core.calm();
         }
+        synchronise();
         return run(core.tick(now()));
+    }
+
+    private Behavior<Command> synchronise() {
+        List<String> behind = wiring.coreNodes().toProbe();
+        if (!behind.isEmpty()) {
+            effects.probe(new MembershipEffect.Probe(behind));
+        }
+        for (ClusterPeer old : wiring.coreNodes().toEvict()) {
+            getContext()
+                    .getLog()
+                    .warn(
+                            "removing node {} at {} from the cluster: it runs an earlier release; upgrade it{}",
+                            old.name(),
+                            old.address(),
+                            BECAUSE_OF_EDGES);
+            effects.down(new MembershipEffect.Down(List.of(old.address())));
+        }
+        return this;
     }
 
     private Behavior<Command> onTreeChanged(TreeChanged changed) {
@@ -268,8 +304,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> met(String address, Optional<Greeting> greeting) {
         WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
-        Optional<String> obstacle =
-                WireVersions.OWN.obstacle("this node at " + address(), versions, "the node at " + address);
+        CoreNodes coreNodes = wiring.coreNodes();
+        if (WireVersions.OWN.meets(versions)) {
+            greeting.flatMap(Greeting::core).ifPresent(said -> coreNodes.greeted(address, said));
+            if (versions.newest() < WireVersions.EDGES
+                    && greeting.orElseThrow().cluster().members() > 0) {
+                coreNodes.greetedByOld(address);
+            }
+        }
+        Optional<String> obstacle = coreNodes
+                .versions()
+                .obstacle("this node at " + address(), versions, "the node at " + address)
+                .map(text -> WireVersions.OWN.meets(versions) ? text + BECAUSE_OF_EDGES : text);
         return run(
                 obstacle.isPresent()
                         ? wiring.core().unfit(address, obstacle.get())
@@ -278,7 +324,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Greeting greeting() {
-        return new Greeting(WireVersions.OWN, wiring.core().size());
+        return new Greeting(
+                wiring.coreNodes().versions(),
+                wiring.core().size(),
+                Optional.of(wiring.coreNodes().greeting()));
     }
 
     private ClusterSize nobody() {
@@ -323,10 +372,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> onChanged(Changed changed) {
         ClusterEvent.ClusterDomainEvent event = changed.event();
-        if (event instanceof ClusterEvent.MemberRemoved removed
-                && gathered.contains(removed.member().uniqueAddress())) {
-            // The core must see whether the member left or was downed.
-            tellGathered();
+        if (event instanceof ClusterEvent.MemberRemoved removed) {
+            if (gathered.contains(removed.member().uniqueAddress())) {
+                // The core must see whether the member left or was downed.
+                tellGathered();
+            }
+            wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
         }
         members.happened(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
@@ -362,13 +413,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 peers.add(peerOf(member, members.isReachable(member), self));
             }
         }
+        wiring.coreNodes().changed(self.isPresent(), peers);
+        wiring.coreNodes().takeAdvice(peers.size() + 1).ifPresent(getContext().getLog()::warn);
         return run(wiring.core().changed(now(), self.isPresent(), peers));
     }
 
     /** @param self this node, if it is active */
     private static ClusterPeer peerOf(Member member, boolean reachable, Optional<Member> self) {
         return new ClusterPeer(
-                nameOf(member),
+                role(member, NAME_ROLE).orElse("?"),
                 ClusterMembers.hostPort(member.address()),
                 member.status().toString(),
                 isActive(member),
@@ -376,19 +429,22 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                         || member.status().equals(MemberStatus.exiting()),
                 reachable,
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
-                member.appVersion().version());
+                member.appVersion().version(),
+                role(member, PROTOCOL_ROLE)
+                        .filter(number -> number.matches("[0-9]{1,9}"))
+                        .map(Integer::valueOf)
+                        .orElse(PROTOCOL_WITHOUT_ROLE));
     }
 
     private static boolean isActive(Member member) {
         return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.weaklyUp());
     }
 
-    private static String nameOf(Member member) {
+    private static Optional<String> role(Member member, String prefix) {
         return StreamSupport.stream(member.getRoles().spliterator(), false)
-                .filter(role -> role.startsWith(NAME_ROLE))
+                .filter(role -> role.startsWith(prefix))
                 .findFirst()
-                .map(role -> role.substring(NAME_ROLE.length()))
-                .orElse("?");
+                .map(role -> role.substring(prefix.length()));
     }
 
     private final class Effects implements MembershipEffect.Visitor {

@@ -141,7 +141,7 @@ public final class SeedCheck {
         }
         ClusterSize nobody = new ClusterSize(0, self);
         Membership.Hailed probe = new Membership.Hailed(
-                ear, self, nobody, Optional.of(new Membership.Greeting(WireVersions.OWN, nobody)));
+                ear, self, nobody, Optional.of(new Membership.Greeting(WireVersions.OWN, nobody, Optional.empty())));
         ActorRef<Membership.Command> there = ActorRefResolver.get(system.system())
                 .resolveActorRef("pekko://" + system.system().name() + "@" + place + "/user/" + Membership.ACTOR_NAME);
         long turns = PATIENCE.dividedBy(HAIL_EVERY);

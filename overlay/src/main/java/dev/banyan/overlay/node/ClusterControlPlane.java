@@ -6,12 +6,15 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admission.ControlGate;
+import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.membership.CoreNodes;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.MembershipView;
 import dev.banyan.overlay.membership.ReplaceableActorRef;
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.membership.core.CoreDirectory;
 import dev.banyan.overlay.membership.core.MembershipCore;
 import dev.banyan.overlay.membership.core.MembershipEffect;
 import dev.banyan.overlay.security.NodeTls;
@@ -21,12 +24,14 @@ import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +61,7 @@ import org.apache.pekko.event.EventStream;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,6 +92,9 @@ final class ClusterControlPlane implements ControlPlane {
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
     private volatile ControlSystem current;
     private volatile MembershipView lastView = MembershipView.NONE;
+    /** Null before {@link #cluster}. */
+    private volatile @Nullable CoreNodes coreNodes;
+
     private volatile boolean rebuilding;
     private volatile boolean stopping;
 
@@ -185,32 +194,56 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress) {
-        CoreCluster.Core self = new CoreCluster.Core(settings.name(), address(), linkAddress);
-        return Optional.of(new CoreCluster() {
-            private volatile boolean hasEdges;
+    public Optional<CoreCluster> cluster(
+            Optional<StateDirectory> state,
+            LinkService links,
+            String linkAddress,
+            LongSupplier clock,
+            Collection<GroupMember> groups) {
+        CoreDirectory directory = new CoreDirectory(
+                new CoreCluster.Core(settings.name(), address(), linkAddress),
+                state.map(StateDirectory::edgeEpoch).orElse(0L),
+                state.map(StateDirectory::members).orElse(List.of()).size(),
+                settings.seeds().stream().anyMatch(seed -> !seed.equals(address())));
+        links.speak(directory.versions());
+        CoreNodes nodes = new CoreNodes(
+                settings.name(),
+                directory,
+                clock,
+                () -> groups.stream()
+                        .flatMap(group -> group.lifecycle().session().known().stream())
+                        .anyMatch(NodeId::isEdge),
+                (epoch, versions) -> edgesChanged(epoch, versions, state, links));
+        coreNodes = nodes;
+        return Optional.of(nodes);
+    }
 
-            @Override
-            public List<Core> cores() {
-                return List.of(self);
-            }
+    private void edgesChanged(long epoch, WireVersions versions, Optional<StateDirectory> state, LinkService links) {
+        LOG.info(
+                "node {}: {}",
+                settings.name(),
+                versions.equals(WireVersions.OWN)
+                        ? "the cluster was reset, and accepts nodes of earlier releases again"
+                        : "the cluster has admitted edge nodes, and refuses nodes of earlier releases from now on");
+        links.speak(versions);
+        state.ifPresent(directory -> later(() -> directory.rememberEdgeEpoch(epoch)));
+        watch.tell(new Membership.Synchronise());
+    }
 
-            @Override
-            public boolean hasEdges() {
-                return hasEdges;
-            }
+    @Override
+    public CompletionStage<List<String>> resetEdges() {
+        CompletionStage<List<String>> result = Objects.requireNonNull(coreNodes).resetEdges();
+        watch.tell(new Membership.Synchronise());
+        return result;
+    }
 
-            @Override
-            public Optional<String> edgeObstacle() {
-                return Optional.empty();
-            }
-
-            @Override
-            public Optional<String> admitEdge() {
-                hasEdges = true;
-                return Optional.empty();
-            }
-        });
+    /** Runs a task on the control plane's own thread, so that it may block. */
+    private void later(Runnable task) {
+        try {
+            rebuilder.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("node {} is stopping", settings.name());
+        }
     }
 
     @Override
@@ -297,7 +330,9 @@ final class ClusterControlPlane implements ControlPlane {
                 }
             });
             watch.deliverTo(current.spawn(
-                    Membership.create(new Membership.Wiring(core, this::order, clock)), Membership.ACTOR_NAME));
+                    Membership.create(
+                            new Membership.Wiring(core, Objects.requireNonNull(coreNodes), this::order, clock)),
+                    Membership.ACTOR_NAME));
         }
 
         private void order(MembershipEffect effect) {
@@ -310,15 +345,6 @@ final class ClusterControlPlane implements ControlPlane {
                 restored(restored);
             } else if (effect instanceof MembershipEffect.Remember remember && state.isPresent()) {
                 later(() -> state.get().remember(remember.addresses()));
-            }
-        }
-
-        /** Not on the actor's thread. */
-        private void later(Runnable task) {
-            try {
-                rebuilder.execute(task);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("node {} is stopping", settings.name());
             }
         }
 

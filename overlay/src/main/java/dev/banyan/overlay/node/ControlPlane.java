@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.mail.MailService;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
@@ -11,6 +12,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +53,15 @@ interface ControlPlane {
     NodeId identity(long incarnation, String linkAddress);
 
     /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
-    Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
+    Optional<CoreCluster> cluster(
+            Optional<StateDirectory> state,
+            LinkService links,
+            String linkAddress,
+            LongSupplier clock,
+            Collection<GroupMember> groups);
+
+    /** See {@link OverlayNode#resetEdges}. */
+    CompletionStage<List<String>> resetEdges();
 
     /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
     void join(Node node);

@@ -133,7 +133,7 @@ public final class OverlayNode implements Overlay {
         clock.tickOn(timer, links::isIdle);
         certificates.ifPresent(watch -> this.timer.scheduleWithFixedDelay(
                 () -> disk.offer(watch::look), 0, CertificateWatch.LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
-        this.cluster = control.cluster(state, dataAddress());
+        this.cluster = control.cluster(state, links, dataAddress(), clock, groups.values());
         this.mail = startMail();
         this.limits = new NodeLimits(
                 settings.link().upLimitBitsPerSecond(),
@@ -440,6 +440,16 @@ public final class OverlayNode implements Overlay {
     @Override
     public CompletionStage<ClusterView> cluster() {
         return Callbacks.handOver(control.view());
+    }
+
+    /**
+     * Lets the whole cluster accept nodes of earlier releases again, which it refuses once an edge node has joined.
+     *
+     * @return the names of the core nodes that have confirmed it; fails with an {@link OverlayException} on an edge node, while edge nodes are
+     *     running, or if a core node does not respond
+     */
+    public CompletionStage<List<String>> resetEdges() {
+        return Callbacks.handOver(control.resetEdges());
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.WireVersions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -46,7 +47,7 @@ final class PekkoConfig {
     }
 
     /**
-     * Whatever {@code banyan.pekko} says wins over all else.
+     * Whatever {@code banyan.pekko} says wins over all else, except that its cluster roles are added.
      *
      * @param port to listen on; 0 for any free one
      */
@@ -61,13 +62,11 @@ final class PekkoConfig {
                 Hosts.inUri(control.host()),
                 "pekko.remote.artery.bind.port",
                 port,
-                "pekko.cluster.roles",
-                List.of(Membership.roleOf(settings.name())),
                 "pekko.cluster.app-version",
                 BuildVersion.get(),
                 VersionCheck.KEY,
                 WireVersions.OWN.toString()));
-        return over(needed, settings, config);
+        return over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
     }
 
     /** The configuration of an edge node's local ActorSystem. */
@@ -98,6 +97,15 @@ final class PekkoConfig {
                 .withFallback(ISOLATION)
                 .withFallback(defaults())
                 .resolve();
+    }
+
+    /** Roles that the application sets are added to Banyan's own, without which a node counts as one of an earlier release. */
+    private static ConfigValue roles(NodeSettings settings, Config config) {
+        List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
+        if (config.hasPath("banyan.pekko.cluster.roles")) {
+            roles.addAll(config.getStringList("banyan.pekko.cluster.roles"));
+        }
+        return ConfigValueFactory.fromIterable(roles);
     }
 
     /** A standalone node owns its JVM: system properties are meant for it, and after a fatal error it exits, to be restarted. */

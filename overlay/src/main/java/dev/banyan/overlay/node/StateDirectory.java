@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,8 @@ final class StateDirectory implements AutoCloseable {
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
     private static final long CONTACTS_BYTES_MAX = 64 << 10;
+
+    private static final String EDGES_FORMAT = "banyan-edges 1";
 
     private final Path directory;
     private final FileChannel guard;
@@ -201,6 +204,38 @@ final class StateDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.warn("cannot save the contacts {}: {}", file, e.toString());
+        }
+    }
+
+    /** Returns what {@link #rememberEdgeEpoch} has saved; 0 if the file is missing or unreadable, since the cluster knows it too. */
+    long edgeEpoch() {
+        Path file = directory.resolve("edges");
+        try {
+            if (!Files.exists(file)) {
+                return 0;
+            }
+            List<String> lines = Files.size(file) <= TEXT_MAX ? Files.readAllLines(file) : List.of();
+            if (lines.size() == 2
+                    && lines.get(0).equals(EDGES_FORMAT)
+                    && lines.get(1).matches("[0-9]{1,14}")) {
+                return Long.parseLong(lines.get(1));
+            }
+            LOG.warn("ignoring {}: it must contain the line '{}' and a number", file, EDGES_FORMAT);
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+        }
+        return 0;
+    }
+
+    /** Saves whether the cluster has admitted edge nodes; see {@link CoreGreeting#edgeEpoch}. A failure is only logged. */
+    synchronized void rememberEdgeEpoch(long epoch) {
+        Path file = directory.resolve("edges");
+        try {
+            if (lockFile.isOpen()) {
+                replace(file, EDGES_FORMAT + "\n" + epoch + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot save {}: {}", file, e.toString());
         }
     }
 

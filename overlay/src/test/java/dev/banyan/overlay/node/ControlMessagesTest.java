@@ -13,6 +13,7 @@ import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.core.ClusterSize;
+import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.tree.actor.Damage;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.UnknownMail;
@@ -135,7 +136,8 @@ class ControlMessagesTest {
     private static List<Object> mail() {
         ActorRef<Object> asker = Adapter.toTyped(system.deadLetters());
         ClusterSize size = new ClusterSize(3, "10.0.0.7:7350");
-        Optional<Membership.Greeting> greeting = Optional.of(new Membership.Greeting(WireVersions.OWN, size));
+        Optional<Membership.Greeting> greeting = Optional.of(new Membership.Greeting(
+                WireVersions.OWN, size, Optional.of(new CoreGreeting(1, "10.0.0.8:7351", true))));
         return List.of(
                 new TreeMail(
                         PEER,

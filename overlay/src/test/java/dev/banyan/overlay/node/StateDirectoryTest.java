@@ -30,6 +30,21 @@ class StateDirectoryTest {
     }
 
     @Test
+    void readsTheEdgeEpochOfFormatOneAndIgnoresAnythingElse() throws Exception {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThat(state.edgeEpoch()).isZero();
+            Files.writeString(directory.resolve("edges"), "banyan-edges 1\n3\n");
+            assertThat(state.edgeEpoch()).isEqualTo(3);
+            state.rememberEdgeEpoch(4);
+            assertThat(state.edgeEpoch()).isEqualTo(4);
+            for (String text : new String[] {"", "banyan-edges 2\n3\n", "banyan-edges 1\n-3\n", "banyan-edges 1\n"}) {
+                Files.writeString(directory.resolve("edges"), text);
+                assertThat(state.edgeEpoch()).as(text).isZero();
+            }
+        }
+    }
+
+    @Test
     void aNodeInAnApplicationCreatesItsDirectories() {
         Path state = directory.resolve("data/state");
         Path received = directory.resolve("data/received");

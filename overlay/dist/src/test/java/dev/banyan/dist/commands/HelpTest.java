@@ -136,7 +136,8 @@ class HelpTest {
         String page = ManualPage.of(BANYAN, "1.0");
 
         assertThat(ROOT.descendants())
-                .allSatisfy(command -> assertThat(page).contains("\n.SS " + command.name() + "\n"));
+                .allSatisfy(command ->
+                        assertThat(page).contains("\n.SS " + command.name().replace("-", "\\-") + "\n"));
         assertThat(page)
                 .contains("\n.nf\n  banyan publish alerts \\(aqdisk full\\(aq\n", "\\fB\\-\\-wait COUNT\\fR")
                 .containsOnlyOnce("\\-\\-help\\fR");

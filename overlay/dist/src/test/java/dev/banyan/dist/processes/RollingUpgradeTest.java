@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.server.CommandProcess;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "needs the build of .ci/former-build")
 class RollingUpgradeTest {
     private static final int NODES = Integer.getInteger("banyan.nodes", 3);
+    private static final String FORMER = System.getProperty("banyan.former") + "/*";
     private static final int FILE_BYTES = 20_000_000;
 
     /** The file takes ten minutes at this rate, so it is on its way during all restarts. */
@@ -29,7 +33,7 @@ class RollingUpgradeTest {
     void filesTopicsAndReleasesGoOnWithoutLossWhileNodesAreUpgraded() throws Exception {
         String settings = "tree.fan-out = 2, link.threads = 1, " + OldAndNewReleases.hookSettings(directory, NODES);
         try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
-            fleet.all().forEach(node -> node.install(System.getProperty("banyan.former") + "/*"));
+            fleet.all().forEach(node -> node.install(FORMER));
             List<NodeProcess> nodes = fleet.startAll().all();
             int half = (NODES + 1) / 2;
             OldAndNewReleases releases = new OldAndNewReleases(fleet, directory, nodes.get(NODES - 1), nodes.get(1));
@@ -39,9 +43,106 @@ class RollingUpgradeTest {
             releases.assertThatWhatWasStoredIsWhole();
             releases.releaseAndRollBackFromTheFormerBuild();
             releases.releaseAndRollBackFromThisBuild();
+            assertThatAnEdgeWaitsFor(nodes.subList(half, NODES), nodes.get(0));
             upgradeUnderLoad(fleet, nodes.get(1), nodes.subList(half, NODES));
             releases.rollForwardByAnIdOfTheFormerBuild();
+            assertThatAnEdgeJoinsAndShutsOutTheFormerBuild(fleet);
         }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "banyan.idle-minutes",
+            matches = "[0-9]+",
+            disabledReason = "takes that many minutes")
+    void anIdleMixedClusterChangesNoParent() throws Exception {
+        // Unlike other tests, with the default threshold for moving to a better parent.
+        try (ProcessFleet fleet =
+                new ProcessFleet(directory, 6, "tree.fan-out = 2, tree.attach.improve-minimum = 2ms")) {
+            List.of("n2", "n3", "n6").forEach(name -> fleet.node(name).install(FORMER));
+            List<NodeProcess> nodes = fleet.startAll().all();
+            await("the tree has settled")
+                    .atMost(Duration.ofMinutes(5))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() ->
+                            movedSince(nodes, Instant.now().minusSeconds(30)).isEmpty());
+
+            Instant since = Instant.now();
+            Duration idle = Duration.ofMinutes(Long.getLong("banyan.idle-minutes"));
+            // Not polled meanwhile, so that the nodes really are idle.
+            await().pollDelay(idle).atMost(idle.plusMinutes(1)).until(() -> true);
+
+            assertThat(movedSince(nodes, since)).isEmpty();
+            nodes.forEach(node -> node.awaitTreeOf(nodes.size()));
+        }
+    }
+
+    private static List<String> movedSince(List<NodeProcess> nodes, Instant since) {
+        return nodes.stream()
+                .filter(node -> node.journalHas("PARENT_CHANGED", since))
+                .map(node -> node.name)
+                .toList();
+    }
+
+    private NodeProcess startEdge(NodeProcess seed) throws IOException {
+        Path home = directory.resolve("edge");
+        return new NodeProcess("edge", home, """
+                banyan { name = edge, role = edge, edge-seeds = ["%s"], state-directory = "%s" }
+                """.formatted(
+                                seed.get("/v1/status").path("dataAddress").asText(), home.resolve("state")))
+                .start();
+    }
+
+    private static void awaitOutput(NodeProcess node, String... texts) {
+        await().untilAsserted(() -> assertThat(node.output()).contains(texts));
+    }
+
+    private void assertThatAnEdgeWaitsFor(List<NodeProcess> former, NodeProcess seed) throws IOException {
+        NodeProcess edge = startEdge(seed);
+        try {
+            awaitOutput(edge, "nodes of an earlier release: upgrade " + former.get(0).name + " at ");
+            assertThat(edge.isMember()).isFalse();
+        } finally {
+            edge.end();
+        }
+    }
+
+    private void assertThatAnEdgeJoinsAndShutsOutTheFormerBuild(ProcessFleet fleet) throws Exception {
+        NodeProcess edge = startEdge(fleet.node("n2"));
+        try {
+            edge.awaitTreeOf(NODES + 1);
+            fleet.all().forEach(node -> awaitOutput(node, "has admitted edge nodes"));
+        } finally {
+            edge.end();
+        }
+        // The first seed, which the others ask first and which would found the cluster.
+        NodeProcess downgraded = fleet.node("n1");
+        List<NodeProcess> core = fleet.without(downgraded);
+        downgraded.signal("TERM");
+        assertThat(downgraded.exitCode()).isZero();
+        assertThatItIsRefused(downgraded.install(FORMER).start(), core);
+
+        for (NodeProcess node : fleet.all()) {
+            node.kill();
+        }
+        for (NodeProcess node : fleet.all()) {
+            node.start();
+        }
+        assertThatItIsRefused(downgraded, core);
+
+        await("the reset").until(() -> core.get(0).post("/v1/edges/reset", "").statusCode() == 200);
+        downgraded.kill();
+        downgraded.start().awaitTreeOf(NODES);
+    }
+
+    private static void assertThatItIsRefused(NodeProcess former, List<NodeProcess> core) {
+        awaitOutput(former, "too old", "upgrade it");
+        await().untilAsserted(
+                        () -> assertThat(core).anyMatch(node -> node.output().contains("banyan reset-edges")));
+        core.forEach(node -> await(node.name + " is in a cluster without " + former.name)
+                .ignoreExceptions()
+                .until(() -> node.isMember() && node.members() == core.size()));
+        await().ignoreExceptions().until(() -> former.members() == 1);
     }
 
     private static void upgradeUnderLoad(ProcessFleet fleet, NodeProcess source, List<NodeProcess> upgraded)

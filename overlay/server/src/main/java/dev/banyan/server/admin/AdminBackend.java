@@ -17,6 +17,7 @@ import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.ReloadReport;
@@ -195,6 +196,9 @@ public interface AdminBackend {
      * changes and the stage fails with an {@link dev.banyan.overlay.OverlayException}.
      */
     CompletionStage<ReloadReport> reload();
+
+    /** Lets the cluster accept nodes of earlier releases again; fails on an edge node and while edge nodes are running. */
+    CompletionStage<EdgeResetReport> resetEdges();
 
     /** Starts a graceful shutdown and returns immediately. Idempotent. */
     void leave();

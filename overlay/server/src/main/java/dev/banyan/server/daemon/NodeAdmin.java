@@ -28,6 +28,7 @@ import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -444,6 +445,11 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public CompletionStage<ReloadReport> reload() {
         return CompletableFuture.supplyAsync(reload, task -> startThread("reload", task));
+    }
+
+    @Override
+    public CompletionStage<EdgeResetReport> resetEdges() {
+        return node.resetEdges().thenApply(EdgeResetReport::new);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.membership.core.CoreDirectory;
 import dev.banyan.overlay.node.Exposure;
 import dev.banyan.overlay.node.NodeConfig;
 import dev.banyan.overlay.node.NodeDirectories;
@@ -87,6 +88,10 @@ public final class Doctor {
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
+        running.filter(status -> !isEdge)
+                .flatMap(status ->
+                        CoreDirectory.advice(status.membership().members().size()))
+                .ifPresent(advice -> findings.add(new Finding("node", false, advice)));
         if (certified && hosts && isEdge) {
             boolean hasParent = running.filter(status ->
                             status.place().attached() && status.place().parent() != null)

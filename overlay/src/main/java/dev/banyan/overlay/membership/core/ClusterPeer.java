@@ -11,6 +11,7 @@ package dev.banyan.overlay.membership.core;
  * @param reachable whether it answers
  * @param older whether it has been a member for longer than this node
  * @param version of Banyan that it runs
+ * @param protocol the newest protocol version that it speaks
  */
 public record ClusterPeer(
         String name,
@@ -20,7 +21,8 @@ public record ClusterPeer(
         boolean leaves,
         boolean reachable,
         boolean older,
-        String version) {
+        String version,
+        int protocol) {
     /** Whether it was downed. */
     boolean down() {
         return status.equals("Down");

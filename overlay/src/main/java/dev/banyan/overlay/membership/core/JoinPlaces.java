@@ -57,6 +57,10 @@ final class JoinPlaces {
         }
     }
 
+    List<String> seeds() {
+        return seeds;
+    }
+
     List<String> remembered() {
         return List.copyOf(remembered.values());
     }

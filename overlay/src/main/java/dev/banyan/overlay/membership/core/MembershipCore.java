@@ -65,6 +65,7 @@ public final class MembershipCore {
     private boolean leaving;
     private boolean downedSelf;
     private int probeTurn;
+    private int seedTurn;
     private int groupQuestions;
     private long lostNanos;
     private long probedNanos;
@@ -367,7 +368,12 @@ public final class MembershipCore {
                 .filter(place -> !addresses.contains(place))
                 .toList();
         Set<String> probed = new LinkedHashSet<>();
-        for (int i = 0; i < Math.min(PROBED_AT_ONCE, strangers.size()); i++) {
+        List<String> seeds = places.seeds().stream().filter(strangers::contains).toList();
+        if (!seeds.isEmpty() && strangers.size() > 2 * PROBED_AT_ONCE) {
+            // A seed that has lost its state founds a cluster of its own, and must not wait its turn among thousands.
+            probed.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
+        }
+        for (int i = probed.size(); i < Math.min(PROBED_AT_ONCE, strangers.size()); i++) {
             probed.add(strangers.get(Math.floorMod(probeTurn++, strangers.size())));
         }
         if (!probed.isEmpty()) {

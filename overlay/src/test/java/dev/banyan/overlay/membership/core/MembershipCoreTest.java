@@ -39,7 +39,7 @@ class MembershipCoreTest {
     }
 
     private static ClusterPeer peer(NodeId node) {
-        return new ClusterPeer(node.name(), node.address(), "Up", true, false, true, true, "0.1.0");
+        return new ClusterPeer(node.name(), node.address(), "Up", true, false, true, true, "0.1.0", 5);
     }
 
     private List<MembershipEffect> changed(NodeId... others) {
@@ -211,7 +211,7 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1));
         core.changed(
-                nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.1.0")));
+                nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.1.0", 5)));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
@@ -222,7 +222,9 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1), node("b", 2));
         core.changed(
-                nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.1.0")));
+                nowNanos,
+                true,
+                List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.1.0", 5)));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host2:1")));
@@ -402,7 +404,8 @@ class MembershipCoreTest {
         MembershipCore member = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
         List<ClusterPeer> left = Stream.of(others).map(MembershipCoreTest::peer).toList();
         member.started(0);
-        member.changed(0, true, List.of(new ClusterPeer("lost", address, "Down", false, false, false, true, "0.1.0")));
+        member.changed(
+                0, true, List.of(new ClusterPeer("lost", address, "Down", false, false, false, true, "0.1.0", 5)));
         member.changed(0, true, left);
         return member;
     }
@@ -455,7 +458,7 @@ class MembershipCoreTest {
         core.changed(
                 0,
                 true,
-                List.of(new ClusterPeer("a", "a:1", "Up", true, false, false, true, "0.1.0"), peer(node("b", 2))));
+                List.of(new ClusterPeer("a", "a:1", "Up", true, false, false, true, "0.1.0", 5), peer(node("b", 2))));
         assertThat(core.size()).isEqualTo(new ClusterSize(2, "host2:1"));
     }
 
@@ -486,6 +489,15 @@ class MembershipCoreTest {
         assertThat(probed(many, 10)).containsExactly("s1:1", "s2:1", "s3:1", "f1:1");
         assertThat(probed(many, 15)).isEmpty();
         assertThat(probed(many, 20)).containsExactly("f2:1", "s1:1", "s2:1", "s3:1");
+    }
+
+    @Test
+    void aMemberProbesAMissingSeedEveryTimeHoweverManyAddressesItRemembers() {
+        MembershipCore member = starting("z:1", List.of("s1:1"), remembered(2000));
+        member.changed(0, true, List.of());
+        for (int second = 10; second <= 100; second += 10) {
+            assertThat(probed(member, second)).contains("s1:1").hasSizeLessThanOrEqualTo(4);
+        }
     }
 
     private static List<String> probed(MembershipCore core, long second) {
@@ -548,7 +560,7 @@ class MembershipCoreTest {
     @Test
     void theDeadFormerLifeOfANodeIsNoConflict() {
         core.started(0);
-        core.changed(0, true, List.of(new ClusterPeer("self", "host3:1", "Up", true, false, false, true, "0.1.0")));
+        core.changed(0, true, List.of(new ClusterPeer("self", "host3:1", "Up", true, false, false, true, "0.1.0", 5)));
         assertThat(pass(60)).isEmpty();
     }
 

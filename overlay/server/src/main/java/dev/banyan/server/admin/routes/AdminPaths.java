@@ -46,6 +46,7 @@ final class AdminPaths {
             "/v1/console",
             "/v1/limits",
             "/v1/reload",
+            "/v1/edges/reset",
             "/v1/leave");
 
     private AdminPaths() {}

@@ -259,6 +259,9 @@ final class AdminRoutes extends AllDirectives {
                         () -> post(() -> withoutParameters(
                                 () -> body(bytes -> limits(backend.limits(RequestBody.limitsChange(bytes))))))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
+                path(
+                        segment("v1").slash("edges").slash("reset"),
+                        () -> post(() -> withoutParameters(() -> body(this::resetEdges)))),
                 path(segment("v1").slash("leave"), () -> post(() -> withoutParameters(() -> body(this::leave)))));
     }
 
@@ -307,6 +310,11 @@ final class AdminRoutes extends AllDirectives {
                 .orElseGet(() -> Responses.error(
                         StatusCodes.NOT_FOUND,
                         "unknown transfer " + id + "; GET /v1/transfers lists the known transfers")));
+    }
+
+    private Route resetEdges(byte[] body) {
+        RequestBody.empty(body);
+        return report(backend.resetEdges());
     }
 
     private Route reload(byte[] body) {

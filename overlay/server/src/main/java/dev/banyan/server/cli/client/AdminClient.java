@@ -3,6 +3,7 @@ package dev.banyan.server.cli.client;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.ReloadReport;
@@ -121,6 +122,11 @@ public final class AdminClient {
      */
     public NodeLimits changeLimits(Map<String, String> changes) {
         return connection.post("/v1/limits", changes, NodeLimits.class);
+    }
+
+    /** Lets the cluster accept nodes of earlier releases again. */
+    public EdgeResetReport resetEdges() {
+        return connection.post("/v1/edges/reset", Map.of(), EdgeResetReport.class);
     }
 
     /** Reloads the node's configuration and certificates. */

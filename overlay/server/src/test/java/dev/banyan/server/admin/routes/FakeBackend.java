@@ -28,6 +28,7 @@ import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.ReloadReport;
@@ -457,6 +458,12 @@ final class FakeBackend implements AdminBackend {
     public CompletionStage<ReloadReport> reload() {
         calls.add("reload");
         return CompletableFuture.completedFuture(RELOADED);
+    }
+
+    @Override
+    public CompletionStage<EdgeResetReport> resetEdges() {
+        calls.add("reset edges");
+        return CompletableFuture.completedFuture(new EdgeResetReport(List.of("a", "b")));
     }
 
     @Override
