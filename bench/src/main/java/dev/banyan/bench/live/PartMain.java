@@ -9,6 +9,8 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +44,21 @@ public final class PartMain {
                 .asSubclass(Part.class)
                 .getDeclaredConstructor()
                 .newInstance();
+        BlockingQueue<String> pending = new LinkedBlockingQueue<>();
+        // On its own thread, so that the process also ends while an order blocks.
+        Loopback.daemon("orders", () -> read(orders, pending, part));
         try {
-            obey(part, orders, answers);
+            obey(part, pending, answers);
+        } finally {
+            end(part);
+        }
+    }
+
+    private static void read(BufferedReader orders, BlockingQueue<String> pending, Part part) throws IOException {
+        try {
+            for (String line = orders.readLine(); line != null; line = orders.readLine()) {
+                pending.add(line);
+            }
         } finally {
             end(part);
         }
@@ -69,9 +84,10 @@ public final class PartMain {
         }
     }
 
-    private static void obey(Part part, BufferedReader orders, PrintStream answers) throws IOException {
-        for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-            Wire.Order order = Wire.read(line, Wire.Order.class);
+    private static void obey(Part part, BlockingQueue<String> orders, PrintStream answers)
+            throws IOException, InterruptedException {
+        while (true) {
+            Wire.Order order = Wire.read(orders.take(), Wire.Order.class);
             answers.println(Wire.line(answer(part, order)));
             answers.flush();
         }

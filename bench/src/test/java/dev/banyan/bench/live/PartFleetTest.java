@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PartFleetTest {
@@ -22,6 +25,9 @@ class PartFleetTest {
             if (order.equals("die")) {
                 System.err.println("the last words");
                 Runtime.getRuntime().halt(3);
+            }
+            if (order.equals("hang")) {
+                new CompletableFuture<>().join();
             }
             if (!order.equals("echo")) {
                 throw new IllegalArgumentException("unknown order " + order);
@@ -54,6 +60,29 @@ class PartFleetTest {
         }
         await().until(() -> !part.alive());
         assertThat(logs).doesNotExist();
+    }
+
+    @Test
+    void aProcessEndsWithItsInputEvenWhileAnOrderBlocks() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process part = new ProcessBuilder(
+                        java,
+                        PartFleet.COMPILE_QUICKLY,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PartMain.class.getName(),
+                        Echo.class.getName())
+                .start();
+        try {
+            try (Writer orders = part.outputWriter()) {
+                orders.write(Wire.line(new Wire.Order(1, "hang", Wire.object())) + "\n");
+            }
+
+            await().until(() -> !part.isAlive());
+            assertThat(part.exitValue()).isZero();
+        } finally {
+            part.destroyForcibly();
+        }
     }
 
     @Test
