@@ -38,11 +38,12 @@ public final class FleetBench {
             skipped.put(Phase.CORE, "there are no edge nodes");
         }
         Optional<HostNetwork> network = network();
-        try (RunDirectory directory = new RunDirectory(
+        try (Ports ports = new Ports();
+                RunDirectory directory = new RunDirectory(
                         options.directory(),
                         options.keep(),
                         network.map(HostNetwork::namespaces).orElse(List.of()));
-                Processes processes = new Processes(options, layout, directory, network)) {
+                Processes processes = new Processes(options, layout, directory, network, ports)) {
             watcher.note(
                     "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
             Fleet fleet = new Fleet(layout, processes, options.times().timeout(), watcher, this::show);

@@ -7,14 +7,12 @@ import dev.banyan.server.ca.CaDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeMap;
 
 /** The settings of each node: its identity, addresses and directories. Everything else has its default value. */
@@ -24,14 +22,13 @@ final class NodeConfigs {
     private final Map<String, Map<String, Object>> byNode = new HashMap<>();
 
     /**
-     * Chooses the ports, and issues the certificates.
+     * Assigns the ports, and issues the certificates.
      *
      * @param network the network that the JVMs run in; empty for the loopback interface
      */
-    NodeConfigs(FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network) {
+    NodeConfigs(
+            FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network, Ports ports) {
         FleetOptions.Nodes nodes = options.nodes();
-        Queue<Integer> ports =
-                new ArrayDeque<>(Ports.free(nodes.count() + (nodes.edges() ? nodes.seeds() : nodes.count())));
         List<String> controlSeeds = new ArrayList<>();
         List<String> linkSeeds = new ArrayList<>();
         // The seeds come first, so the lists are complete when the other nodes need them.
@@ -49,9 +46,9 @@ final class NodeConfigs {
                         "banyan.bulk.receive-directory",
                         directory.receivedBy(name).toString());
                 settings.put("banyan.security.insecure", network.isPresent() && !nodes.tls());
-                String link = listen(settings, "banyan.link", host, ports.remove());
+                String link = listen(settings, "banyan.link", host, ports.take());
                 if (seed || !nodes.edges()) {
-                    String control = listen(settings, "banyan.control", host, ports.remove());
+                    String control = listen(settings, "banyan.control", host, ports.take());
                     settings.put("banyan.seed-nodes", controlSeeds);
                     if (seed) {
                         controlSeeds.add(control);

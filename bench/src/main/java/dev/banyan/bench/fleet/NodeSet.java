@@ -37,7 +37,7 @@ final class NodeSet {
         return switch (order.kind()) {
             case SAMPLE -> sample();
             case VALUES -> values(order.source());
-            case SUBSCRIBE -> done(() -> subscribe(order.source()));
+            case SUBSCRIBE -> done(() -> subscribe(order.source(), order.timeoutMillis()));
             case MEMBERS -> source(order).members();
             case NAMES -> new Fleet.Names(source(order).names());
             case SURVEY -> new Fleet.Names(source(order).survey());
@@ -86,13 +86,15 @@ final class NodeSet {
         return values;
     }
 
-    private void subscribe(String source) {
+    private void subscribe(String source, long timeoutMillis) {
         List<CompletableFuture<?>> ready = new ArrayList<>();
         nodes.forEach((name, entry) -> {
             if (!name.equals(source)) {
                 ready.add(entry.node.subscribe(entry.messages));
             }
         });
-        ready.forEach(CompletableFuture::join);
+        CompletableFuture.allOf(ready.toArray(CompletableFuture<?>[]::new))
+                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

@@ -6,46 +6,49 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the ports that nodes keep across restarts. They lie outside the ephemeral range, where an outgoing connection
- * could take the port of a node that is down.
+ * Hands out the ports that nodes keep across restarts. Nothing else may take the port of a node that is down. The ports
+ * therefore lie outside the ephemeral range, and in blocks that this object reserves against concurrent runs by
+ * listening on their first port until it is closed. Not thread-safe.
  */
-final class Ports {
+final class Ports implements AutoCloseable {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
     /** The default of Linux, and of every new network namespace. It includes the range of macOS. */
     private static final int DEFAULT_EPHEMERAL_FIRST = 32_768;
 
     /** Well-known services, including Banyan's example configurations, use lower ports. */
-    private static final int FIRST = 10_000;
+    private static final int FIRST = 20_000;
 
-    private Ports() {}
+    private static final int BLOCK = 250;
+
+    private final int end = Math.min(DEFAULT_EPHEMERAL_FIRST, ephemeralFirst());
+    private final List<ServerSocket> reservations = new ArrayList<>();
+    private int next = FIRST;
 
     /**
-     * Returns ports that are free now.
+     * Returns a port that is free now.
      *
-     * @throws BenchException if there are not enough
+     * @throws BenchException if there is none
      */
-    static List<Integer> free(int count) {
-        int range = Math.max(0, Math.min(DEFAULT_EPHEMERAL_FIRST, ephemeralFirst()) - FIRST);
-        // A random start makes it unlikely that concurrent runs choose the same ports.
-        int start = ThreadLocalRandom.current().nextInt(Math.max(1, range));
-        List<Integer> ports = IntStream.range(0, range)
-                .map(i -> FIRST + (start + i) % range)
-                .filter(Ports::isFree)
-                .limit(count)
-                .boxed()
-                .toList();
-        if (ports.size() < count) {
-            throw new BenchException("the fleet needs " + count + " free ports between " + FIRST
-                    + " and the ephemeral range, but there are only " + ports.size()
-                    + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
+    int take() {
+        while (next < end) {
+            int port = next++;
+            Optional<ServerSocket> socket = listen(port);
+            if (port % BLOCK == 0) {
+                socket.ifPresentOrElse(reservations::add, () -> next = port + BLOCK);
+            } else if (socket.isPresent()) {
+                release(socket.get());
+                return port;
+            }
         }
-        return ports;
+        throw new BenchException(
+                "there are not enough free ports between " + FIRST + " and the ephemeral range, which starts at " + end
+                        + "; raise the start of net.ipv4.ip_local_port_range, or use fewer --nodes");
     }
 
     private static int ephemeralFirst() {
@@ -58,11 +61,24 @@ final class Ports {
         }
     }
 
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
+    private static Optional<ServerSocket> listen(int port) {
+        try {
+            return Optional.of(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
         } catch (IOException e) {
-            return false;
+            return Optional.empty(); // in use
         }
+    }
+
+    private static void release(ServerSocket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new BenchException("cannot release port " + socket.getLocalPort() + ": " + e, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        reservations.forEach(Ports::release);
     }
 }

@@ -34,7 +34,7 @@ final class Processes implements AutoCloseable {
     private boolean ended;
 
     /** @param network the network to run in; empty for the loopback interface */
-    Processes(FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network) {
+    Processes(FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network, Ports ports) {
         this.options = options;
         this.network = network;
         this.directory = directory;
@@ -43,7 +43,7 @@ final class Processes implements AutoCloseable {
         } catch (IOException e) {
             throw new BenchException("cannot run the launcher: " + e, e);
         }
-        configs = new NodeConfigs(options, layout, directory, network);
+        configs = new NodeConfigs(options, layout, directory, network, ports);
         parts = new PartFleet(directory.directory("logs"));
         Runtime.getRuntime().addShutdownHook(onExit);
     }

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A {@code banyan node} process, started as an operator would. It ends with this JVM. */
 final class StandaloneProcess implements FleetProcess {
@@ -25,11 +27,12 @@ final class StandaloneProcess implements FleetProcess {
     private final Process process;
     private final NodeSet nodes = new NodeSet();
     /** Calls to the admin API block, so each process has a thread. */
-    private final ExecutorService orders = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "fleet-admin-client");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService orders =
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "fleet-admin-client");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     /**
      * Writes the node's configuration file and starts it.

@@ -19,6 +19,7 @@ class BenchmarkDefaultsTest {
                 new RelayBenchCommand(console),
                 new FanoutBenchCommand(console),
                 new NodeBenchCommand(console),
+                new FleetBenchCommand(console),
                 new RepairBenchCommand(console),
                 new OverloadBenchCommand(console));
     }
