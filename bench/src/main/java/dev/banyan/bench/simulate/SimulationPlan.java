@@ -31,6 +31,9 @@ public record SimulationPlan(
     /** Most members that are compared with a Compact Tree, which takes time as the square of their number or more. */
     public static final int COMPACT_TREE_MEMBERS_MAX = 5_000;
 
+    /** Most members that are simulated as edge nodes with a member table, whose cost grows with the square of their number. */
+    static final int MEMBER_TABLE_MEMBERS_MAX = 2_000;
+
     private static final int FAN_OUT_MAX = 1024;
     private static final Duration DURATION_MIN = Duration.ofSeconds(10);
     private static final Duration DURATION_MAX = Duration.ofHours(24);

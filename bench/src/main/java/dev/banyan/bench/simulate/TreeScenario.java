@@ -66,6 +66,9 @@ public final class TreeScenario {
         this.settings = SimGroupSettings.from(Section.at(config(), "banyan"), plan.fanOut());
         this.group = new SimGroup(
                 plan.seed(), settings, world.topology()::oneWayNanos, this::watchedBuilder, new CodecSizes());
+        if (plan.members() <= SimulationPlan.MEMBER_TABLE_MEMBERS_MAX) {
+            group.useEdgeNodes(List.of(world.source()));
+        }
         this.convergence = new Convergence(plan);
         this.faults = new Faults(
                 group, plan, world, Duration.ofNanos(settings.liveness().deadAfterNanos()));
