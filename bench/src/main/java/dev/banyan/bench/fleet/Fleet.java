@@ -66,6 +66,11 @@ final class Fleet {
         return timeline.readCpu(pids());
     }
 
+    /** @throws BenchException if a signal has ended the run */
+    void requireNotInterrupted() {
+        processes.requireNotEnded();
+    }
+
     List<Long> pids() {
         return processes.pids();
     }
@@ -134,10 +139,7 @@ final class Fleet {
 
     /** Gives the source an order, and returns its response. */
     JsonNode askSource(Order.Kind kind, String text, long number) {
-        FleetProcess process = processes.running().get(layout.sourceJvm());
-        if (process == null) {
-            throw new BenchException("interrupted");
-        }
+        FleetProcess process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
         Order order = new Order(kind, layout.source(), text, number, timeout.toMillis());
         // The node's own timeout should expire first, because its message says more.
         return response(

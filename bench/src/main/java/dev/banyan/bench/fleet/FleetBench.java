@@ -98,6 +98,7 @@ public final class FleetBench {
                 steps(phase, fleet, directory, network).accept(findings);
                 status = FleetReport.Status.PASSED;
             } catch (BenchException e) {
+                fleet.requireNotInterrupted();
                 status = FleetReport.Status.FAILED;
                 reason = (whole || phase == Phase.TREE ? "" : "before the phase: ") + e.getMessage();
                 if (!whole) {

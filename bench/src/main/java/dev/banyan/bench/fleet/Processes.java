@@ -54,9 +54,7 @@ final class Processes implements AutoCloseable {
      * @throws BenchException if it cannot be started, or the run has ended
      */
     synchronized long start(Layout.Jvm jvm) {
-        if (ended) {
-            throw new BenchException("interrupted");
-        }
+        requireNotEnded();
         String logName = jvm.name() + "." + starts.merge(jvm.name(), 1, Integer::sum);
         FleetProcess process =
                 installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
@@ -101,8 +99,20 @@ final class Processes implements AutoCloseable {
         }
     }
 
-    /** Returns the JVMs that were started and not killed. */
+    /** Keeps the run from taking its own end, after a signal, for a fault of the fleet. */
+    synchronized void requireNotEnded() {
+        if (ended) {
+            throw new BenchException("interrupted");
+        }
+    }
+
+    /**
+     * Returns the JVMs that were started and not killed.
+     *
+     * @throws BenchException if the run has ended
+     */
     synchronized Map<Layout.Jvm, FleetProcess> running() {
+        requireNotEnded();
         return new LinkedHashMap<>(running);
     }
 
