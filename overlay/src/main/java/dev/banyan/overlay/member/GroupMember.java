@@ -204,7 +204,8 @@ public final class GroupMember implements Group {
         return session().context();
     }
 
-    Set<String> memberNames() {
+    /** The names of the known members, sorted. */
+    public Set<String> memberNames() {
         return members.names();
     }
 
@@ -276,6 +277,11 @@ public final class GroupMember implements Group {
                 .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
                 .filter(entry -> entry.id().equals(member))
                 .map(MemberEntry::linkAddress);
+    }
+
+    /** See {@link MemberList#vanished}. */
+    public List<NodeId> vanished() {
+        return members.vanished();
     }
 
     /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */

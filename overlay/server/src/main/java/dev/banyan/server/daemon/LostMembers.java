@@ -37,6 +37,22 @@ final class LostMembers {
         cluster.stream()
                 .filter(member -> member.reachable() && !member.status().equals("Down"))
                 .forEach(member -> lostSince.remove(member.name()));
+        prune(now);
+    }
+
+    /**
+     * Takes what the member table says of the members that this node's cluster does not track.
+     *
+     * @param vanished the names of those that have failed recently
+     * @param present the names of those that are in the group
+     */
+    synchronized void observeTable(Instant now, Collection<String> vanished, Set<String> present) {
+        vanished.forEach(name -> lostSince.putIfAbsent(name, now));
+        lostSince.keySet().removeIf(present::contains);
+        prune(now);
+    }
+
+    private void prune(Instant now) {
         lostSince.values().removeIf(since -> since.plus(KEEP).isBefore(now));
         while (lostSince.size() > KEPT_MAX) {
             lostSince.remove(lostSince.keySet().iterator().next());

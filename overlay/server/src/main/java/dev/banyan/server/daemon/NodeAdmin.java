@@ -39,6 +39,7 @@ import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.tree.protocol.NodeId;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -69,6 +70,8 @@ import org.slf4j.LoggerFactory;
 final class NodeAdmin implements AdminBackend {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAdmin.class);
     private static final int WATCH_SECONDS = 2;
+    /** Well within banyan.state.grace, and rare enough for an idle edge node. */
+    private static final int EDGE_WATCH_SECONDS = 15;
 
     private final OverlayNode node;
     private final GroupMember group;
@@ -83,22 +86,36 @@ final class NodeAdmin implements AdminBackend {
         this.reload = reload;
         this.sent = new SubmittedTransfers(
                 node.name(), group, node.settings().group().directory().endedMax());
-        if (!node.settings().edge().isEdge()) {
-            watchMembers();
-        }
+        watchMembers();
     }
 
-    /** The cluster forgets a dead member after banyan.membership.down-after, whether or not a console was open to see it. */
+    /** The cluster and the member table forget a dead member after about a minute, whether or not a console was open to see it. */
     private void watchMembers() {
-        if (!node.ended().toCompletableFuture().isDone()) {
-            node.cluster().whenComplete((cluster, failure) -> {
-                if (cluster != null) {
-                    lost.observe(Instant.now(), cluster.members(), group.roles().keySet());
-                }
-                CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS)
-                        .execute(this::watchMembers);
-            });
+        if (node.ended().toCompletableFuture().isDone()) {
+            return;
         }
+        observeMemberTable();
+        if (node.settings().edge().isEdge()) {
+            CompletableFuture.delayedExecutor(EDGE_WATCH_SECONDS, TimeUnit.SECONDS)
+                    .execute(this::watchMembers);
+            return;
+        }
+        node.cluster().whenComplete((cluster, failure) -> {
+            if (cluster != null) {
+                lost.observe(Instant.now(), cluster.members(), group.memberNames());
+            }
+            CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watchMembers);
+        });
+    }
+
+    /** A core node learns of failed core nodes from its cluster instead. */
+    private void observeMemberTable() {
+        boolean isEdge = node.settings().edge().isEdge();
+        List<String> vanished = group.vanished().stream()
+                .filter(member -> isEdge || member.isEdge())
+                .map(NodeId::name)
+                .toList();
+        lost.observeTable(Instant.now(), vanished, group.memberNames());
     }
 
     @Override
@@ -108,6 +125,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<TreeReport> tree() {
+        observeMemberTable();
         return group.survey().thenApply(this::tree);
     }
 

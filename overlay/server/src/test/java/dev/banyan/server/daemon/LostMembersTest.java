@@ -6,6 +6,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.server.admin.json.TreeReport;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LostMembersTest {
@@ -31,6 +32,17 @@ class LostMembersTest {
         observe(86_000, List.of());
         assertThat(lost.all()).containsExactly(new TreeReport.Lost("b", "1970-01-01T00:00:10Z"));
         observe(87_000, List.of());
+        assertThat(lost.all()).isEmpty();
+    }
+
+    @Test
+    void aFailedEdgeStaysListedUntilItReturns() {
+        lost.observeTable(Instant.ofEpochSecond(10), List.of("e"), Set.of("a"));
+        lost.observeTable(Instant.ofEpochSecond(500), List.of(), Set.of("a"));
+        observe(500, List.of("a"), member("a", "Up", true));
+        assertThat(lost.all()).containsExactly(new TreeReport.Lost("e", "1970-01-01T00:00:10Z"));
+
+        lost.observeTable(Instant.ofEpochSecond(600), List.of(), Set.of("a", "e"));
         assertThat(lost.all()).isEmpty();
     }
 
