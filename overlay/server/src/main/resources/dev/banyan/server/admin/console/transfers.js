@@ -5,9 +5,9 @@ import * as format from "./format.js";
 import { ask, order } from "./node.js";
 
 /** Older ones are counted. */
+const SHOWN_MAX = 50;
 /** Rows of one transfer, each of which is redrawn every second. */
 const MEMBERS_MAX = 100;
-const SHOWN_MAX = 50;
 /** Running files of which the tree shows how far members are. */
 const WATCHED_MAX = 4;
 
