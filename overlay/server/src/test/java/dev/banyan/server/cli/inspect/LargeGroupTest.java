@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.admin.json.AnswersReport;
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.Console.Features;
@@ -129,6 +130,29 @@ class LargeGroupTest extends AdminCommandTest {
     void theSubtreeOfAnUnknownOrSilentMemberIsAnError() {
         assertThat(List.of(run("tree", "nobody"), run("tree", "x"))).containsOnly(ExitCode.FAILED);
         assertThat(recorded.err()).contains("no member is named nobody", "x did not respond");
+    }
+
+    @Test
+    void aTerminalGetsTheFailedAndTheSlowestRecipientsOfATransfer() {
+        List<TransferMembers.Member> recipients = new ArrayList<>();
+        for (int i = 1; i < MEMBERS; i++) {
+            String state = i == 900 ? "FAILED" : i > 990 ? "RECEIVING" : "VERIFIED";
+            recipients.add(new TransferMembers.Member(name(i), state, i > 990 ? MEMBERS - i : 100, "", null));
+        }
+        String transfer = """
+                {"id":"n000/1/1","source":"n000","fileName":"app","fileBytes":100,"state":"SENDING","detail":"",\
+                "receivers":{"members":999,"verified":989,"failed":1}}""";
+        admin.answers(
+                "GET /v1/transfers/n000/1/1/members",
+                200,
+                "{\"transfer\":" + transfer + ",\"members\":" + Json.line(recipients) + "}");
+
+        List<String> lines = onTerminal("transfers", "show", "n000/1/1");
+
+        assertThat(lines.get(1)).isEqualTo("  989 verified, 9 receiving, 1 failed");
+        assertThat(lines.get(2)).startsWith("  n900  failed");
+        assertThat(lines.get(3)).startsWith("  n999  receiving");
+        assertThat(lines).hasSize(53).endsWith("  and 949 more; use --all");
     }
 
     @Test
