@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads a node's settings from a file and validates them without starting the node. Every error is a one-line {@link
@@ -51,6 +52,8 @@ public final class NodeConfig {
 
     /** Far more than all settings together, so that a wrong file does not fill the memory. */
     private static final int BYTES_MAX = 16 << 20;
+
+    private static @Nullable Config placeholders;
 
     private NodeConfig() {}
 
@@ -118,10 +121,17 @@ public final class NodeConfig {
      * It does not depend on the calling thread's context class loader.
      */
     public static Config allKeys() {
-        Map<String, Object> placeholders = new TreeMap<>(SIMULATED);
-        advancedDefaults().keySet().forEach(key -> placeholders.put(key, ""));
-        return ConfigFactory.defaultReference(ApplicationLoader.own())
-                .withFallback(ConfigFactory.parseMap(placeholders));
+        return ConfigFactory.defaultReference(ApplicationLoader.own()).withFallback(placeholders());
+    }
+
+    /** Computed once, because that takes as long as reading a node's settings. */
+    private static synchronized Config placeholders() {
+        if (placeholders == null) {
+            Map<String, Object> keys = new TreeMap<>(SIMULATED);
+            advancedDefaults().keySet().forEach(key -> keys.put(key, ""));
+            placeholders = ConfigFactory.parseMap(keys);
+        }
+        return placeholders;
     }
 
     /** Returns the defaults that the code declares, by full key, as {@link Section} reports them. */

@@ -2,8 +2,10 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
@@ -29,6 +31,11 @@ final class PekkoConfig {
               cluster.min-nr-of-members = 1
             }
             """);
+
+    private static final Config BASE =
+            ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-pekko.conf");
+    private static final Config LIGHT =
+            ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-light.conf");
 
     private static final String EXTENSIONS = "pekko.library-extensions";
 
@@ -79,10 +86,6 @@ final class PekkoConfig {
     }
 
     private static Config over(Config needed, NodeSettings settings, Config config) {
-        Config light = settings.light()
-                ? ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-light.conf")
-                : ConfigFactory.empty();
-        Config base = ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-pekko.conf");
         return config.getConfig("banyan.pekko")
                 .atPath("pekko")
                 .withFallback(needed)
@@ -90,8 +93,8 @@ final class PekkoConfig {
                         settings.security().credentials().isPresent()
                                 ? ConfigFactory.parseString("pekko.remote.artery.transport = tls-tcp")
                                 : ConfigFactory.empty())
-                .withFallback(light)
-                .withFallback(base)
+                .withFallback(settings.light() ? LIGHT : ConfigFactory.empty())
+                .withFallback(BASE)
                 .withFallback(setInCode(config))
                 .withFallback(config.withOnlyPath("banyan"))
                 .withFallback(ISOLATION)
@@ -120,10 +123,20 @@ final class PekkoConfig {
 
     /** A key of Pekko that is set by {@link OverlaySettings#with} can only be meant for this node. */
     private static Config setInCode(Config config) {
-        Config meant = ConfigFactory.empty();
-        for (Map.Entry<String, ConfigValue> entry : config.withOnlyPath("pekko").entrySet()) {
-            if (entry.getValue().origin().description().equals(Section.SET_BY_APPLICATION)) {
-                meant = meant.withValue(entry.getKey(), entry.getValue());
+        return setInCode(config.withOnlyPath("pekko").root()).toConfig();
+    }
+
+    /** Walks the tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start. */
+    private static ConfigObject setInCode(ConfigObject section) {
+        ConfigObject meant = ConfigFactory.empty().root();
+        for (Map.Entry<String, ConfigValue> entry : section.entrySet()) {
+            ConfigValue value = entry.getValue();
+            if (value instanceof ConfigObject inner) {
+                ConfigObject below = setInCode(inner);
+                meant = below.isEmpty() ? meant : meant.withValue(entry.getKey(), below);
+            } else if (value.valueType() != ConfigValueType.NULL
+                    && value.origin().description().equals(Section.SET_BY_APPLICATION)) {
+                meant = meant.withValue(entry.getKey(), value);
             }
         }
         return meant;
