@@ -5,11 +5,13 @@ import dev.banyan.tree.sim.SimInvariant;
 import dev.banyan.tree.sim.SimView;
 import java.util.Optional;
 
-/** No member ever has more children, reservations included, than its fan-out. */
+/** No member ever has more children, reservations included, than its fan-out and its outbound slots allow. */
 final class FanOutInvariant implements SimInvariant {
     private final SimGroup group;
+    private final int outboundSlots;
 
-    FanOutInvariant(SimGroup group) {
+    FanOutInvariant(SimGroup group, int outboundSlots) {
+        this.outboundSlots = outboundSlots;
         this.group = group;
     }
 
@@ -20,6 +22,10 @@ final class FanOutInvariant implements SimInvariant {
             return Optional.empty();
         }
         Attachment attachment = node.attachment();
+        if (attachment.usedOutboundSlots() > outboundSlots) {
+            return Optional.of(
+                    node.id() + " uses " + attachment.usedOutboundSlots() + " of " + outboundSlots + " outbound slots");
+        }
         return attachment.usedSlots() > attachment.slots()
                 ? Optional.of(node.id() + " uses " + attachment.usedSlots() + " of " + attachment.slots() + " slots: "
                         + attachment.children())

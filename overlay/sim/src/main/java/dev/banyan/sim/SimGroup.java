@@ -100,7 +100,7 @@ public final class SimGroup {
                 origin,
                 () -> values);
         this.membership = new SimMembership(new SplittableRandom(seed ^ 0x6d656d62L));
-        simulation.check(new FanOutInvariant(this));
+        simulation.check(new FanOutInvariant(this, settings.attach().outboundSlots()));
         simulation.check(new TransferBoundInvariant(this));
         simulation.check(new DeliveryInvariant());
         this.shape = new TreeShapeWatch(this);
@@ -136,32 +136,37 @@ public final class SimGroup {
     public NodeId join(int index, int rootPreference) {
         incarnations++;
         boolean edge = !cores.isEmpty() && !cores.contains(index);
-        return start(edge ? SimNames.edge(index, incarnations) : SimNames.id(index, incarnations), rootPreference);
+        return start(
+                edge ? SimNames.edge(index, incarnations) : SimNames.id(index, incarnations), rootPreference, false);
     }
 
-    /** Starts an edge node that only dials out, now. Requires {@link #useEdgeNodes}. The engine does not block connections to it. */
+    /** Starts an edge node that only dials out, now. Requires {@link #useEdgeNodes}. A dial to it fails the run. */
     public NodeId joinOutbound(int index) {
-        if (cores.isEmpty()) {
+        return start(SimNames.outbound(index, ++incarnations), 0, true);
+    }
+
+    /** Starts an edge node that advertises a link port which nobody can reach, now. Requires {@link #useEdgeNodes}. */
+    public NodeId joinUnreachable(int index, int rootPreference) {
+        return start(SimNames.edge(index, ++incarnations), rootPreference, true);
+    }
+
+    private NodeId start(NodeId id, int rootPreference, boolean firewalled) {
+        if (id.isEdge() && cores.isEmpty()) {
             throw new IllegalStateException("an edge node needs seeds; call useEdgeNodes first");
         }
-        return start(SimNames.outbound(index, ++incarnations), 0);
-    }
-
-    private NodeId start(NodeId id, int rootPreference) {
         int index = SimNames.index(id);
         if (incarnations == addresses.length) {
             addresses = Arrays.copyOf(addresses, 2 * incarnations);
         }
         addresses[incarnations] = index;
-        int slots = id.isDialable() ? settings.fanOut() : 0;
-        Member self = new Member(id, new Rank(rootPreference, ++ages, id), slots, Integer.toString(index));
+        Member self = new Member(id, new Rank(rootPreference, ++ages, id), settings.fanOut(), Integer.toString(index));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
         SimNode node = new SimNode(
                 self,
                 new BuilderCore(settings.builder().protocol(), builders.create(self, random)),
-                new Attachment(self, settings.attach(), random),
+                new Attachment(self, settings.attach(), random, () -> !firewalled),
                 settings,
-                bootstrap(id, index),
+                bootstrap(id, index, firewalled),
                 random,
                 surroundings);
         while (nodes.size() <= index) {
@@ -172,16 +177,16 @@ public final class SimGroup {
         return id;
     }
 
-    private SimNode.Bootstrap bootstrap(NodeId id, int index) {
+    private SimNode.Bootstrap bootstrap(NodeId id, int index, boolean firewalled) {
         Optional<SimSeeds.Setup> seeds = cores.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new SimSeeds.Setup(
                         cores, remembered.getOrDefault(index, List.of()), saved -> remembered.put(index, saved)));
         if (id.isEdge()) {
-            return new SimNode.Bootstrap(List.of(), seeds);
+            return new SimNode.Bootstrap(List.of(), seeds, firewalled);
         }
         membership.add(id);
-        return new SimNode.Bootstrap(membership.contactsOf(id), seeds);
+        return new SimNode.Bootstrap(membership.contactsOf(id), seeds, false);
     }
 
     /** Ends a node without a farewell; the membership notices later. */

@@ -96,6 +96,9 @@ public final class SimNode implements SimProcess {
     /** Null in a group without edge nodes. */
     private final @Nullable SimSeeds seeds;
 
+    /** Null if the node accepts connections. */
+    private final @Nullable SimFirewall firewall;
+
     private final Surroundings surroundings;
     /** From whom a stream of beacons is carried here; null if beacons come as messages. */
     private @Nullable SimNode carrier;
@@ -110,8 +113,9 @@ public final class SimNode implements SimProcess {
      *
      * @param cluster the cluster's list when a core node starts, oldest first, including that node; empty for an edge node
      * @param seeds empty in a group without edge nodes
+     * @param firewalled whether no other node can connect to this one
      */
-    record Bootstrap(List<NodeId> cluster, Optional<SimSeeds.Setup> seeds) {}
+    record Bootstrap(List<NodeId> cluster, Optional<SimSeeds.Setup> seeds, boolean firewalled) {}
 
     SimNode(
             Member self,
@@ -122,6 +126,7 @@ public final class SimNode implements SimProcess {
             RandomGenerator random,
             Surroundings surroundings) {
         this.contacts = List.copyOf(bootstrap.cluster());
+        this.firewall = bootstrap.firewalled() ? new SimFirewall() : null;
         this.surroundings = surroundings;
         this.shell = new SimShell(self.id(), surroundings.sizes());
         LivenessSettings liveness = settings.liveness();
@@ -272,7 +277,11 @@ public final class SimNode implements SimProcess {
         if (placeTouched && carrier != null && attachment().stream() == null) {
             surroundings.beacons().left(this);
         }
-        return shell.takeEffects();
+        List<SimEffect> effects = shell.takeEffects();
+        if (firewall != null) {
+            firewall.sent(nowNanos, effects);
+        }
+        return effects;
     }
 
     /** Whether the last event concerned this node's place in the tree, so that it may be another now. */
@@ -281,6 +290,9 @@ public final class SimNode implements SimProcess {
     }
 
     private void received(SimEvent.Datagram datagram) {
+        if (firewall != null && !firewall.admits(shell.now(), datagram.from())) {
+            return;
+        }
         if (datagram.message() instanceof SimWire.Mail mail) {
             received(mail);
         } else if (seeds != null) {
@@ -335,7 +347,11 @@ public final class SimNode implements SimProcess {
         @Override
         public Boolean linkRequested(SimEvent.LinkRequested event) {
             SimWire.Hello hello = (SimWire.Hello) event.hello();
-            if (!hello.to().equals(shell.id)) {
+            if (!hello.to().isDialable()) {
+                throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
+            } else if (firewall != null) {
+                shell.refuse(event.link(), "blocked by a firewall");
+            } else if (!hello.to().equals(shell.id)) {
                 shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
             } else if (hello.kind() instanceof LinkKind.Tree kind) {
                 tree.requested(event.link(), hello, kind);

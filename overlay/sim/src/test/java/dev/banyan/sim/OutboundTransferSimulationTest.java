@@ -1,0 +1,235 @@
+package dev.banyan.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.StreamId;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Files, downloads and topics from and to members that only dial out. A dial to one of them fails the run. */
+class OutboundTransferSimulationTest {
+    private static final int CHUNK = 64 * 1024;
+    private static final long FILE = 96L * CHUNK;
+    private static final double COPY_SECONDS = FILE * 8.0 / OutboundGroup.UPLINK;
+    private static final String KEY = "sha256:content";
+
+    static LongStream seeds() {
+        return SimGroups.seeds(4);
+    }
+
+    private static OutboundGroup group(long seed, int reachable, int outbound) {
+        OutboundGroup members =
+                new OutboundGroup(seed, reachable, outbound, OutboundTransferSimulationTest.class).formTree();
+        members.limitUplinks();
+        return members;
+    }
+
+    /** A transfer, and the members that are to get it unless they die. */
+    private record Sent(OutboundGroup members, int source, TransferId id, List<Integer> recipients) {
+        static Sent toAll(OutboundGroup members, int source, long bytes, int stripes) {
+            List<Integer> others = members.group.alive().stream()
+                    .map(SimNode::index)
+                    .filter(i -> i != source)
+                    .toList();
+            return new Sent(members, source, members.group.send(source, bytes, CHUNK, stripes), others);
+        }
+
+        static Sent to(OutboundGroup members, int source, List<Integer> recipients) {
+            RecipientSet names = new RecipientSet(
+                    recipients.stream().map(i -> members.node(i).id().name()).toList());
+            int stripes = Math.min(4, recipients.size());
+            return new Sent(members, source, members.group.send(source, FILE, CHUNK, stripes, names), recipients);
+        }
+
+        /** Returns the time that it took, in multiples of the time of one copy. */
+        double await() {
+            double seconds = members.await(
+                    "all have the file",
+                    () -> recipients.stream()
+                            .flatMap(index -> members.group.node(index).stream())
+                            .allMatch(node -> node.transfers()
+                                    .transfer(id)
+                                    .filter(transfer -> transfer.core().memberState() instanceof MemberState.Verified)
+                                    .isPresent()),
+                    Duration.ofSeconds(60));
+            return seconds / COPY_SECONDS;
+        }
+
+        double copies() {
+            return members.node(source)
+                            .transfers()
+                            .transfer(id)
+                            .orElseThrow()
+                            .core()
+                            .stats()
+                            .sentBytes()
+                    / (double) FILE;
+        }
+
+        TransferOutcome outcome() {
+            SimTransfers transfers = members.node(source).transfers();
+            members.await(
+                    "the source has all results",
+                    () -> transfers.outcome(id).orElseThrow().complete(),
+                    Duration.ofSeconds(60));
+            return transfers.outcome(id).orElseThrow();
+        }
+
+        /** A member that takes chunks from the source. */
+        int firstRelay() {
+            return members.group.alive().stream()
+                    .filter(node -> node.id().isDialable()
+                            && node.transfers().transfer(id).isPresent())
+                    .findFirst()
+                    .orElseThrow()
+                    .index();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void threeRelaysShareTheWorkOfFiftyAndTheSourceSendsOneCopy(long seed) {
+        OutboundGroup members = group(seed, 3, 50);
+
+        Sent sent = Sent.toAll(members, 3, FILE, 4);
+
+        assertThat(sent.await()).as(members.rerun()).isLessThan(1.25 * 51 / 3);
+        assertThat(sent.copies()).as(members.rerun()).isLessThanOrEqualTo(1.1);
+        assertThat(sent.outcome().verified()).hasSize(52);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aLargeGroupGetsAFileInLittleMoreThanTheTimeOfOneCopy(long seed) {
+        OutboundGroup members = group(seed, 60, 4);
+
+        Sent sent = Sent.toAll(members, 60, FILE, 4);
+
+        assertThat(sent.await()).as(members.rerun()).isLessThan(2);
+        assertThat(sent.copies()).as(members.rerun()).isLessThanOrEqualTo(1.1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void allGetTheFileWhenTheParentOfTheSourceDies(long seed) {
+        OutboundGroup members = group(seed, seed % 2 == 0 ? 3 : 20, 20);
+        int source = members.outbound().get(0);
+        Sent striped = Sent.toAll(members, source, FILE, 4);
+        Sent small = Sent.toAll(members, source, 4 * CHUNK, 1);
+        members.simulation.runFor(Duration.ofMillis(members.random.nextInt(400)));
+
+        members.group.crash(members.parentOf(source));
+
+        striped.await();
+        small.await();
+        assertThat(striped.copies()).as(members.rerun()).isLessThanOrEqualTo(2);
+        assertThat(striped.outcome().verified())
+                .as(members.rerun())
+                .hasSize(striped.recipients().size() - 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void extraRelaysCarryAFileBetweenThemAndAreNotCounted(long seed) {
+        OutboundGroup members = group(seed, 5, 40);
+        List<Integer> recipients = members.outbound().subList(1, seed % 2 == 0 ? 2 : 40);
+
+        Sent sent = Sent.to(members, 5, recipients);
+
+        sent.await();
+        assertThat(sent.copies()).as(members.rerun()).isLessThanOrEqualTo(1.1);
+        assertThat(sent.outcome().membersCount()).isEqualTo(recipients.size());
+        assertThat(sent.outcome().verified().stream().map(SimNames::index))
+                .containsExactlyInAnyOrderElementsOf(recipients);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anExtraRelayThatDiesOrFreezesIsReplaced(long seed) {
+        OutboundGroup members = group(seed, 4, 10);
+        Sent sent = Sent.to(members, 4, members.outbound().subList(1, 4));
+        members.simulation.runFor(Duration.ofMillis(100 + members.random.nextInt(1000)));
+
+        if (seed % 2 == 0) {
+            members.simulation.freeze(sent.firstRelay());
+        } else {
+            members.group.crash(sent.firstRelay());
+        }
+
+        sent.await();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void relaysThatCannotStoreTheFileStillPassItOn(long seed) {
+        OutboundGroup members = group(seed, 3, 12);
+        IntStream.range(0, 3)
+                .forEach(index -> members.node(index).transfers().disk().limit(0));
+        List<Integer> recipients = members.outbound().subList(1, 12);
+
+        new Sent(members, 3, members.group.send(3, FILE, CHUNK, 4), recipients).await();
+        Sent.to(members, 3, recipients).await();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theyShareOneDownloadAlsoWithThoseThatAskLater(long seed) {
+        OutboundGroup members = group(seed, 3, 20);
+        members.group.origin().serve(FILE, CHUNK, 2_000_000);
+        int first = seed % 2 == 0 ? 0 : 3;
+        members.group.want(first, KEY);
+
+        for (int client : members.outbound()) {
+            members.simulation.runFor(Duration.ofMillis(members.random.nextInt(600)));
+            members.group.want(client, KEY);
+        }
+
+        members.await(
+                "all have the content",
+                () -> members.outbound().stream()
+                        .allMatch(client ->
+                                members.node(client).transfers().fetches().hasServed(KEY)),
+                Duration.ofSeconds(30));
+        assertThat(members.group.origin().sentBytes()).as(members.rerun()).isEqualTo(FILE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aTopicLosesNoMessageWhenTheParentOfThePublisherDies(long seed) {
+        OutboundGroup members = group(seed, 3, 50);
+        members.outbound()
+                .forEach(index -> members.group.subscribe(index, 1, "news", StartAt.LATEST, SlowPolicy.DEMOTE));
+        members.simulation.runFor(Duration.ofSeconds(2));
+        StreamId stream = members.group.openPublisher(3, "news", 1);
+
+        for (int step = 0; step < 20; step++) {
+            members.group.publish(stream, 5, 200, false);
+            members.simulation.runFor(Duration.ofMillis(20));
+            if (step == 10) {
+                members.group.crash(members.parentOf(3));
+            }
+        }
+        members.simulation.runFor(Duration.ofSeconds(5));
+
+        for (int index : members.outbound()) {
+            SimSubscriber.Reading reading = members.node(index)
+                    .live()
+                    .subscriber(1)
+                    .orElseThrow()
+                    .readings()
+                    .get(stream);
+            assertThat(reading.last()).as(members.rerun()).isEqualTo(100);
+            assertThat(reading.gaps()).as(members.rerun()).isEmpty();
+        }
+    }
+}
