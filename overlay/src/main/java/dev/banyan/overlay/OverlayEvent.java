@@ -95,7 +95,7 @@ public sealed interface OverlayEvent {
 
     /**
      * The tree is less efficient than it could be, because members have incompatible settings or exceed a limit. Files
-     * still reach all members.
+     * still reach all members, except an edge node that reports that it has no parent.
      *
      * @param member the affected member, which may be this node
      * @param detail the problem and how to fix it
