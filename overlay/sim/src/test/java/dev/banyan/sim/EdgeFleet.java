@@ -103,6 +103,16 @@ final class EdgeFleet implements SimValues {
         simulation.partition(left, right);
     }
 
+    /** Runs until the links across a partition have timed out, after which the engine can skip pings again. */
+    void settlePartition() {
+        for (int second = 0; !simulation.settlePartitions(); second++) {
+            assertThat(second)
+                    .as("seconds for which a link crosses the partition")
+                    .isLessThan(60);
+            simulation.runFor(Duration.ofSeconds(1));
+        }
+    }
+
     /** Runs until there is one tree and every member lists exactly the running members, and returns how long that took. */
     Duration settle(Duration atMost) {
         long began = simulation.nowNanos();

@@ -35,7 +35,7 @@ class EdgeSimulationTest {
         recover(new EdgeFleet(seed, 200), MINUTE, step -> {});
     }
 
-    /** Takes minutes, and 8 GB of heap for 10,000 members. */
+    /** Time and memory grow with the square of the number of members. */
     @Test
     @EnabledIfSystemProperty(named = "banyan.members", matches = "\\d+")
     void aLargeGroupRecoversInTheSameWay() {
@@ -53,8 +53,7 @@ class EdgeSimulationTest {
         // No seed is left, and each side forgets the other.
         fleet.partition(0.4);
         long beganNanos = fleet.simulation.nowNanos();
-        fleet.simulation.runFor(Duration.ofSeconds(20));
-        assertThat(fleet.simulation.settlePartitions()).isTrue();
+        fleet.settlePartition();
         for (int minute = 1; minute <= 10; minute++) {
             fleet.simulation.runUntil(beganNanos + minute * MINUTE.toNanos());
             progress.accept("partition, minute " + minute + ": " + fleet.roots() + " roots, "
@@ -131,8 +130,7 @@ class EdgeSimulationTest {
         EdgeFleet.CORES.forEach(fleet.group::crash);
         fleet.settle(MINUTE);
         fleet.simulation.partition(List.of(7), List.of(3, 4, 5, 6));
-        fleet.simulation.runFor(Duration.ofSeconds(20));
-        assertThat(fleet.simulation.settlePartitions()).isTrue();
+        fleet.settlePartition();
         fleet.simulation.runFor(Duration.ofMinutes(65));
         assertThat(fleet.lists(7, 3) || fleet.lists(3, 7)).isFalse();
         fleet.simulation.healAll();
