@@ -10,6 +10,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Event loops of Netty 4.2 that look at their sockets at least every {@value #TASKS_MILLIS_MAX} ms. A node that publishes without a break
@@ -33,7 +34,30 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
 
     @Override
     protected IoEventLoop newChild(Executor executor, IoHandlerFactory handler, Object... unused) {
-        return new SingleThreadIoEventLoop(
-                this, executor, handler, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        return new Loop(this, executor, handler);
+    }
+
+    /** Without timers, Netty's loop wakes once a second. That is needless, because a new task or timer wakes it anyway. */
+    private static final class Loop extends SingleThreadIoEventLoop {
+        private static final long NO_TIMER = -1;
+        private static final long SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+        Loop(PromptLoops group, Executor executor, IoHandlerFactory handler) {
+            super(group, executor, handler, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        }
+
+        @Override
+        protected long delayNanos(long nowNanos) {
+            return maySleep() ? SLEEP_NANOS : super.delayNanos(nowNanos);
+        }
+
+        @Override
+        protected long deadlineNanos() {
+            return maySleep() ? ticker().nanoTime() + SLEEP_NANOS : super.deadlineNanos();
+        }
+
+        private boolean maySleep() {
+            return nextScheduledTaskDeadlineNanos() == NO_TIMER && !isShuttingDown();
+        }
     }
 }
