@@ -43,10 +43,39 @@ class RollingUpgradeTest {
             releases.assertThatWhatWasStoredIsWhole();
             releases.releaseAndRollBackFromTheFormerBuild();
             releases.releaseAndRollBackFromThisBuild();
-            assertThatAnEdgeWaitsFor(nodes.subList(half, NODES), nodes.get(0));
             upgradeUnderLoad(fleet, nodes.get(1), nodes.subList(half, NODES));
             releases.rollForwardByAnIdOfTheFormerBuild();
-            assertThatAnEdgeJoinsAndShutsOutTheFormerBuild(fleet);
+        }
+    }
+
+    @Test
+    void anEdgeWaitsForTheUpgradeAndThenShutsOutTheFormerBuildUntilAReset() throws Exception {
+        try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
+            // The first seed, which would found the cluster.
+            NodeProcess former = fleet.node("n1").install(FORMER);
+            NodeProcess core = fleet.startAll().node("n2");
+            NodeProcess edge = startEdge(core);
+            try {
+                awaitOutput(edge, "nodes of an earlier release: upgrade n1 at ");
+                await("the edge reports that it is not a member")
+                        .ignoreExceptions()
+                        .until(() -> !edge.isMember());
+                restart(former, CommandProcess.THIS_BUILD);
+                edge.awaitTreeOf(3);
+            } finally {
+                edge.end();
+            }
+
+            restart(former, FORMER);
+            assertThatItIsRefused(former, core);
+            former.kill();
+            core.kill();
+            former.start();
+            assertThatItIsRefused(former, core.start());
+
+            await("the reset").until(() -> core.post("/v1/edges/reset", "").statusCode() == 200);
+            former.kill();
+            former.start().awaitTreeOf(2);
         }
     }
 
@@ -97,52 +126,20 @@ class RollingUpgradeTest {
         await().untilAsserted(() -> assertThat(node.output()).contains(texts));
     }
 
-    private void assertThatAnEdgeWaitsFor(List<NodeProcess> former, NodeProcess seed) throws IOException {
-        NodeProcess edge = startEdge(seed);
-        try {
-            awaitOutput(edge, "nodes of an earlier release: upgrade " + former.get(0).name + " at ");
-            assertThat(edge.isMember()).isFalse();
-        } finally {
-            edge.end();
-        }
+    private static void restart(NodeProcess node, String build) throws Exception {
+        node.signal("TERM");
+        assertThat(node.exitCode()).isZero();
+        node.install(build).start();
     }
 
-    private void assertThatAnEdgeJoinsAndShutsOutTheFormerBuild(ProcessFleet fleet) throws Exception {
-        NodeProcess edge = startEdge(fleet.node("n2"));
-        try {
-            edge.awaitTreeOf(NODES + 1);
-            fleet.all().forEach(node -> awaitOutput(node, "has admitted edge nodes"));
-        } finally {
-            edge.end();
-        }
-        // The first seed, which the others ask first and which would found the cluster.
-        NodeProcess downgraded = fleet.node("n1");
-        List<NodeProcess> core = fleet.without(downgraded);
-        downgraded.signal("TERM");
-        assertThat(downgraded.exitCode()).isZero();
-        assertThatItIsRefused(downgraded.install(FORMER).start(), core);
-
-        for (NodeProcess node : fleet.all()) {
-            node.kill();
-        }
-        for (NodeProcess node : fleet.all()) {
-            node.start();
-        }
-        assertThatItIsRefused(downgraded, core);
-
-        await("the reset").until(() -> core.get(0).post("/v1/edges/reset", "").statusCode() == 200);
-        downgraded.kill();
-        downgraded.start().awaitTreeOf(NODES);
-    }
-
-    private static void assertThatItIsRefused(NodeProcess former, List<NodeProcess> core) {
+    private static void assertThatItIsRefused(NodeProcess former, NodeProcess core) {
         awaitOutput(former, "too old", "upgrade it");
-        await().untilAsserted(
-                        () -> assertThat(core).anyMatch(node -> node.output().contains("banyan reset-edges")));
-        core.forEach(node -> await(node.name + " is in a cluster without " + former.name)
-                .ignoreExceptions()
-                .until(() -> node.isMember() && node.members() == core.size()));
-        await().ignoreExceptions().until(() -> former.members() == 1);
+        awaitOutput(core, "too old", "banyan reset-edges");
+        for (NodeProcess node : List.of(former, core)) {
+            await(node.name + " is a cluster of its own")
+                    .ignoreExceptions()
+                    .until(() -> node.isMember() && node.members() == 1);
+        }
     }
 
     private static void upgradeUnderLoad(ProcessFleet fleet, NodeProcess source, List<NodeProcess> upgraded)
