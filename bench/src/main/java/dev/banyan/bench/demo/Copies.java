@@ -38,6 +38,7 @@ final class Copies {
      *
      * @param copies where they should be, by node
      * @return what is wrong with a copy, by node; empty if they are all right
+     * @throws DemoException if the thread is interrupted
      */
     static Map<String, String> faults(Map<String, Path> copies, String sha256) {
         ExecutorService hashers = Threads.daemons("demo-hash", HASHERS);
@@ -52,6 +53,10 @@ final class Copies {
                     faults.put(node, fault);
                 }
             });
+            if (Thread.currentThread().isInterrupted()) {
+                // An interrupted demo deletes its copies, so a missing one is no fault of its node.
+                throw new DemoException("the demo was interrupted");
+            }
             return faults;
         } finally {
             hashers.shutdownNow();
