@@ -93,6 +93,7 @@ class OverloadSimulationTest {
         assertThat(changes)
                 .as(SimGroups.rerun(group.simulation()))
                 .isNotEmpty()
-                .noneMatch(TreeEvent.RootChanged.class::isInstance);
+                .filteredOn(TreeEvent.RootChanged.class::isInstance)
+                .isEmpty();
     }
 }

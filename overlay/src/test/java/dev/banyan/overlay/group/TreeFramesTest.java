@@ -29,4 +29,11 @@ class TreeFramesTest {
         assertThat(encoded.type()).isEqualTo(TreeFrames.TREE_MESSAGE);
         assertThat(frames.treeMessage(encoded.payload())).isEqualTo(message);
     }
+
+    @Test
+    void messagesAboutIdleGroupsAreNotSentToVersion4() {
+        assertThat(frames.encode(new AttachMessage.Pace(1), 4)).isEmpty();
+        assertThat(frames.encode(new AttachMessage.Active(), 4)).isEmpty();
+        assertThat(frames.encode(new AttachMessage.Active(), 5)).isPresent();
+    }
 }

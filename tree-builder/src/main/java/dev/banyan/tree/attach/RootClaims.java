@@ -18,6 +18,7 @@ final class RootClaims {
     private final AttachContext context;
     private final Place place;
     private long decisionNanos = Long.MAX_VALUE;
+    private boolean decisionPostponed;
     /** The last root whose process seems to have ended. Members that have not heard of that yet still name it. */
     private @Nullable NodeId deadRoot;
 
@@ -70,11 +71,17 @@ final class RootClaims {
     }
 
     void withdraw() {
+        decisionPostponed = false;
         decisionNanos = Long.MAX_VALUE;
     }
 
     void tick() {
-        if (context.now() >= decisionNanos) {
+        if (context.now() > decisionNanos && !decisionPostponed) {
+            // This node is late itself, so the root's answer may be waiting unread.
+            decisionPostponed = true;
+            long lateNanos = context.now() - decisionNanos;
+            decisionNanos = context.now() + Math.min(lateNanos, context.patient(context.settings.probeTimeout()));
+        } else if (context.now() >= decisionNanos) {
             withdraw();
             if (place.isSuccessor()) {
                 inherit(Cause.BEACON_LOST);
