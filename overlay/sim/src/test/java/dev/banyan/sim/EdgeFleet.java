@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A simulated group of three core nodes and many edge nodes, with what each member's table lists. */
@@ -115,8 +116,18 @@ final class EdgeFleet implements SimValues {
 
     /** Runs until there is one tree and every member lists exactly the running members, and returns how long that took. */
     Duration settle(Duration atMost) {
+        return settle(atMost, state -> {});
+    }
+
+    /** @param progress receives what is still wrong, every five virtual seconds */
+    Duration settle(Duration atMost, Consumer<String> progress) {
         long began = simulation.nowNanos();
         while (unsettled().isPresent() && simulation.nowNanos() - began < atMost.toNanos()) {
+            long seconds = (simulation.nowNanos() - began) / SECOND;
+            if (seconds % 5 == 0) {
+                progress.accept("  after " + seconds + " s: " + roots() + " roots, " + simulation.eventCount()
+                        + " events; " + unsettled().orElseThrow());
+            }
             simulation.runFor(Duration.ofSeconds(1));
         }
         assertSettled();

@@ -45,10 +45,10 @@ class EdgeSimulationTest {
 
     private static void recover(EdgeFleet fleet, Duration limit, Consumer<String> progress) {
         fleet.startAll();
-        progress.accept(outcome("simultaneous start", fleet, fleet.settle(limit)));
+        progress.accept(outcome("simultaneous start", fleet, fleet.settle(limit, progress)));
 
         fleet.killOldest(16);
-        progress.accept(outcome("death of the 16 oldest", fleet, fleet.settle(limit)));
+        progress.accept(outcome("death of the 16 oldest", fleet, fleet.settle(limit, progress)));
 
         // No seed is left, and each side forgets the other.
         fleet.partition(0.4);
@@ -61,7 +61,7 @@ class EdgeSimulationTest {
         }
         assertThat(fleet.roots()).isEqualTo(2);
         fleet.simulation.healAll();
-        progress.accept(outcome("end of the partition", fleet, fleet.settle(limit)));
+        progress.accept(outcome("end of the partition", fleet, fleet.settle(limit, progress)));
 
         long before = fleet.falselyGone();
         fleet.simulation.runFor(Duration.ofSeconds(70));
