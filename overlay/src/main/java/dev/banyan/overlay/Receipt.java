@@ -8,8 +8,8 @@ import java.util.List;
  * @param number the message's sequence number within its publisher
  * @param ack the acknowledgement mode that was satisfied
  * @param members the number of subscribing members whose node has received the message; their subscriptions may not
- *     have read it yet. A demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. 0 for
- *     {@link Ack#SENT}
+ *     have read it yet. A demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree
+ *     that is changing its parent may briefly be counted twice. 0 for {@link Ack#SENT}
  * @param departed the members that have not been waited for since the message was published and may lack it, oldest
  *     first. Empty for {@link Ack#SENT}
  * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a

@@ -104,7 +104,7 @@ final class FeaturePhases {
         findings.state(findings.counted("messages", MessageCheck.MESSAGES) + " messages in order at all "
                 + subscribers.size() + " subscribers in " + findings.seconds("topicSeconds", end - start));
         if (receipt.number() != MessageCheck.MESSAGES
-                || receipt.members() != subscribers.size()
+                || receipt.members() < subscribers.size()
                 || !receipt.departed().isEmpty()) {
             throw new BenchException(
                     "the receipt does not cover all subscribers" + Snapshot.listed("departed", receipt.departed()));

@@ -9,6 +9,7 @@ import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -21,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param treeListener receives the group's name and each change of its tree, on the event loop; must not block
  * @param giveUp stops the node, for the given reason; must not block
  * @param founder whether this node has no seeds and joins for the first time, so that no member can be older
+ * @param starved whether an edge node, or a tree neighbour of a core node, is persistently short of CPU time
  */
 public record GroupHost(
         NodeId self,
@@ -32,7 +34,8 @@ public record GroupHost(
         BiConsumer<String, TreeEvent> treeListener,
         Consumer<String> giveUp,
         boolean founder,
-        LongSupplier nanoClock) {
+        LongSupplier nanoClock,
+        BooleanSupplier starved) {
 
     /** This node as a member of the tree. */
     Member member() {

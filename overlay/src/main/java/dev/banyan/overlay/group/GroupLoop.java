@@ -79,6 +79,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private final Alarm wake;
     private final ArrayDeque<CoreInput> inputs = new ArrayDeque<>();
     private boolean processing;
+    private boolean starved;
     private boolean leaving;
     private boolean nodeStops;
     private boolean over;
@@ -95,7 +96,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         this.host = host;
         this.listener = listener;
         this.ended = ended;
-        this.loop = host.links().nextGroupLoop();
+        this.loop = host.links().groupLoop();
         GroupSettings settings = host.settings();
         this.features = factory.create(this, this::sendState);
         this.transfers = features.transfers();
@@ -244,6 +245,10 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         }
         processing = true;
         try {
+            if (host.starved().getAsBoolean() != starved) {
+                starved = !starved;
+                core.starved(host.nanoClock().getAsLong(), starved);
+            }
             for (CoreInput next = inputs.poll(); next != null && !over; next = inputs.poll()) {
                 next.apply(core, host.nanoClock().getAsLong());
             }

@@ -244,7 +244,9 @@ public final class GroupSession<F extends GroupFeatures> {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
-                streaming.tell(new GroupCommand.MailReceived(mail.from(), mail.message()));
+                // Not through the actor, whose mailbox would spread a burst of responses over several turns of a busy
+                // loop.
+                loop.later(() -> loop.tell((core, now) -> core.mail(now, mail.from(), mail.message())));
             } else {
                 tree.tell(mail);
             }
@@ -257,7 +259,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
         @Override
         public void connected(NodeId peer) {
-            loop.enqueue(() -> loop.tell((core, now) -> core.attachment().mailSent(now, peer)));
+            loop.later(() -> loop.tell((core, now) -> core.attachment().mailSent(now, peer)));
         }
     }
 

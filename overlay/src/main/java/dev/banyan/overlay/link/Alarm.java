@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * has become needless costs less than a timer moved with every chunk. Used on one event loop only.
  */
 public final class Alarm {
+    /** The least wait after a ring that came early, so that the alarm does not spin while the clock stands still. */
+    private static final long EARLY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final EventExecutor loop;
     private final LongSupplier nanoClock;
     private final Runnable ring;
@@ -54,7 +57,9 @@ public final class Alarm {
         cancel();
         if (due > nanoClock.getAsLong()) {
             // The clock of a node stands still with its process; the loop's does not.
-            at(due);
+            dueNanos = due;
+            long delay = Math.max(EARLY_RETRY_NANOS, due - nanoClock.getAsLong());
+            timer = loop.schedule(this::ring, delay, TimeUnit.NANOSECONDS);
         } else {
             ring.run();
         }

@@ -36,8 +36,20 @@ public final class LinkLiveness {
     /** The time in a pong that answers no ping. It shows that the sender is alive, and needs no response. */
     public static final long UNSOLICITED = Long.MIN_VALUE;
 
+    /** The time in a pong by which a node announces that it is short of CPU time. Only from version 5 on. */
+    public static final long STARVED = UNSOLICITED + 1;
+
+    /** The time in a pong that ends {@link #STARVED}. */
+    public static final long RECOVERED = UNSOLICITED + 2;
+
     /** An idle link sends a ping instead of every so many keep-alives, so that its round-trip time stays known. */
     public static final int KEEP_ALIVES_PER_PING = 10;
+
+    /** A starved node pings this many times less often. It still answers the pings of its peer. */
+    private static final int STARVED_PING_FACTOR = 16;
+
+    /** While either end is starved, both add this many times dead-after to their timeouts. */
+    private static final int STARVED_TIMEOUTS = 4;
 
     private final LivenessSettings settings;
     private final RttEstimate rtt;
@@ -47,6 +59,8 @@ public final class LinkLiveness {
     private final FalseAlarms falseAlarms = new FalseAlarms();
     private boolean suspect;
     private boolean dead;
+    private boolean starved;
+    private boolean peerStarved;
 
     /** The interval between keep-alives while the link is idle; 0 at the full rate. */
     private long keepAliveNanos;
@@ -84,6 +98,22 @@ public final class LinkLiveness {
         if (keepAliveNanos > 0) {
             slackNanos = keepAliveNanos - settings.pingAfterNanos();
         }
+    }
+
+    /** Sets whether this node is short of CPU time. Returns whether that has changed; the host then sends {@link #STARVED} or {@link #RECOVERED}. */
+    public boolean starved(long nowNanos, boolean nowStarved) {
+        boolean changed = starved != nowStarved;
+        if (changed && starved && !suspect) {
+            // The silence so far was allowed.
+            resume(nowNanos);
+        }
+        starved = nowStarved;
+        return changed;
+    }
+
+    /** Whether the peer has announced that it is short of CPU time. */
+    public boolean isPeerStarved() {
+        return peerStarved;
     }
 
     /** The interval between keep-alives in nanoseconds; 0 at the full rate. */
@@ -125,6 +155,10 @@ public final class LinkLiveness {
      * @return the round trip time, empty if it was ignored
      */
     public OptionalLong ponged(long nowNanos, long pingedNanos) {
+        if (pingedNanos == STARVED || pingedNanos == RECOVERED) {
+            peerStarved = pingedNanos == STARVED;
+            return OptionalLong.empty();
+        }
         long sample = nowNanos - pingedNanos;
         if (pingedNanos == UNSOLICITED || sample <= 0 || pingedNanos - lastPingNanos > 0) {
             return OptionalLong.empty();
@@ -195,24 +229,32 @@ public final class LinkLiveness {
     }
 
     private long deadAfterNanos() {
-        return settings.deadAfterNanos() + slackNanos;
+        return settings.deadAfterNanos() + allowanceNanos();
+    }
+
+    private long allowanceNanos() {
+        return slackNanos + (starved || peerStarved ? STARVED_TIMEOUTS * settings.deadAfterNanos() : 0);
     }
 
     /** Never above dead-after, so that a link with a long round trip is suspect at the latest when it is given up. */
     private long suspectAfterNanos() {
         long byRoundTrips = rtt.minNanos() * settings.suspectRoundTrips();
         long usual = Math.max(settings.suspectAfterNanos(), byRoundTrips);
-        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + slackNanos;
+        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + allowanceNanos();
     }
 
     private long nextPingNanos() {
         if (keepAliveNanos > 0) {
             long last = later(lastPingNanos, pacedNanos);
+            if (starved) {
+                return last + STARVED_PING_FACTOR * settings.pingAfterNanos();
+            }
             return last + keepAliveNanos - Math.floorMod(last - phaseNanos, keepAliveNanos);
         }
         long lastAny = later(lastSentNanos, lastPingNanos);
-        long idle = lastAny + settings.pingAfterNanos();
-        long latest = lastPingNanos + settings.pingEveryNanos();
+        int factor = starved ? STARVED_PING_FACTOR : 1;
+        long idle = lastAny + factor * settings.pingAfterNanos();
+        long latest = lastPingNanos + factor * settings.pingEveryNanos();
         return later(pacedNanos, idle - latest < 0 ? idle : latest);
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,8 @@ final class LinkRuntime {
 
     private volatile Identity identity;
     private volatile WireVersions versions = WireVersions.OWN;
+    private final AtomicInteger starvedNeighbours = new AtomicInteger();
+    private volatile BooleanSupplier starved = () -> false;
     private volatile boolean stopping;
 
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
@@ -60,6 +63,19 @@ final class LinkRuntime {
 
     Identity identity() {
         return identity;
+    }
+
+    void starvedWhile(BooleanSupplier condition) {
+        starved = condition;
+    }
+
+    /** The number of tree links whose peers are short of CPU time. */
+    AtomicInteger starvedNeighbours() {
+        return starvedNeighbours;
+    }
+
+    boolean isStarved() {
+        return starved.getAsBoolean();
     }
 
     void identify(NodeId self) {

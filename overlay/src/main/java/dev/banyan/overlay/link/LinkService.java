@@ -9,12 +9,15 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,6 +177,16 @@ public final class LinkService implements AutoCloseable {
         return runtime.counters();
     }
 
+    /** Makes links ping less often and wait longer while the node is short of CPU time. The condition must be cheap and thread-safe. */
+    public void starvedWhile(BooleanSupplier condition) {
+        runtime.starvedWhile(condition);
+    }
+
+    /** Whether the peer of some tree link is short of CPU time. Only edge nodes announce that. Any thread. */
+    public boolean hasStarvedNeighbour() {
+        return runtime.starvedNeighbours().get() > 0;
+    }
+
     /** Whether no link pings at the full rate. Any thread. */
     public boolean isIdle() {
         return runtime.fullRateLinks().get() == 0;
@@ -184,9 +197,16 @@ public final class LinkService implements AutoCloseable {
         return transport.fileLoops().next();
     }
 
-    /** The same for a group: no file keeps this loop from its work. */
-    public EventLoop nextGroupLoop() {
-        return transport.nextGroupLoop();
+    /** One of the event loops for files, at random. Nodes that share the loops would all get the same one from {@link #nextLoop} as they start. */
+    public EventLoop anyLoop() {
+        List<EventLoop> loops = new ArrayList<>();
+        transport.fileLoops().forEach(loop -> loops.add((EventLoop) loop));
+        return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
+    }
+
+    /** The event loop of this node's groups, on which no file work runs. */
+    public EventLoop groupLoop() {
+        return transport.groupLoop();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails

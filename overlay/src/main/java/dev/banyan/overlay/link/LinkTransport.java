@@ -45,6 +45,7 @@ final class LinkTransport {
     private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
     private final Loops loops;
+    private final EventLoop groupLoop;
 
     /** Starts the event loops; they are daemons named after the node. */
     LinkTransport(LinkSettings settings, String nodeName) {
@@ -53,6 +54,7 @@ final class LinkTransport {
         this.loops = settings.shared()
                 ? Loops.shared(epoll)
                 : Loops.start(settings.threads(), 1, "banyan-" + nodeName, epoll);
+        this.groupLoop = loops.groups().next();
     }
 
     /**
@@ -106,9 +108,9 @@ final class LinkTransport {
         return loops.links();
     }
 
-    /** One of the loops that carry groups, in turn. */
-    EventLoop nextGroupLoop() {
-        return loops.groups().next();
+    /** The loop that carries this node's groups. */
+    EventLoop groupLoop() {
+        return groupLoop;
     }
 
     /** Whether the calling thread is one of the loops. */

@@ -50,6 +50,9 @@ final class OpenLink implements Link, Stage {
     /** Whether this link is counted in {@link LinkRuntime#fullRateLinks}. */
     private boolean fullRate;
 
+    /** Whether this link is counted in {@link LinkRuntime#starvedNeighbours}. */
+    private boolean starvedPeer;
+
     private OpenLink(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
         this.runtime = runtime;
         this.connection = connection;
@@ -245,6 +248,13 @@ final class OpenLink implements Link, Stage {
         }
     }
 
+    private void countStarvedPeer(boolean now) {
+        if (now != starvedPeer) {
+            starvedPeer = now;
+            runtime.starvedNeighbours().addAndGet(now ? 1 : -1);
+        }
+    }
+
     private void countFullRate(boolean now) {
         if (now != fullRate) {
             fullRate = now;
@@ -414,6 +424,7 @@ final class OpenLink implements Link, Stage {
                 rttNanos = liveness.rttNanos().orElse(-1);
                 call(() -> listener.rtt(this, sample));
             });
+            countStarvedPeer(!ended && terms.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
         }
     }
 
@@ -423,6 +434,11 @@ final class OpenLink implements Link, Stage {
         }
         long now = runtime.now();
         runtime.counters().stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
+        boolean starved = runtime.isStarved();
+        if (liveness.starved(now, starved)) {
+            long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
+            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));
+        }
         // While this node does not read the link, for its down-limit, it cannot tell whether the peer is silent.
         liveness.received(connection.channel().config().isAutoRead() ? connection.lastReadNanos() : now);
         for (LinkLiveness.Action action : liveness.due(now)) {
@@ -526,6 +542,7 @@ final class OpenLink implements Link, Stage {
     private void end(LinkEnd end) {
         ended = true;
         countFullRate(false);
+        countStarvedPeer(false);
         wake.cancel();
         try {
             listener.closed(end);

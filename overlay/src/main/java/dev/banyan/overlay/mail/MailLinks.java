@@ -68,7 +68,7 @@ final class MailLinks {
     /** @param limit maximum number of links */
     MailLinks(LinkService service, int limit, LongSupplier clock, Receiver receiver) {
         this.service = service;
-        this.loop = service.nextLoop();
+        this.loop = service.anyLoop();
         this.clock = clock;
         this.receiver = receiver;
         this.pool = new MailPool<>(limit, new SplittableRandom(), new Effects());

@@ -39,6 +39,11 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 final class Surveys {
+    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+
+    /** Keeps a survey within the default timeout of an admin request. */
+    private static final int MEMBERS_TIMED_MAX = 1000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Surveys.class);
 
     private interface Decoder<A> {
@@ -114,14 +119,14 @@ final class Surveys {
         return ask(kind, Optional.of(member))
                 .thenApply(result -> Optional.ofNullable(result.responses().get(member.name()))
                         .orElseThrow(() -> new OverlayException(member.name() + " did not respond within "
-                                + Durations.text(host().settings().surveyTimeout())
+                                + Durations.text(timeout())
                                 + "; it may be down, detached from the tree or running an earlier version of Banyan")));
     }
 
     /** @param to empty for all members */
     private <A> CompletionStage<SurveyRound.Result<A>> ask(Kind<A> kind, Optional<NodeId> to) {
         GroupSession<?> current = session.get();
-        Duration timeout = host().settings().surveyTimeout();
+        Duration timeout = timeout();
         Map<String, NodeId> expected = new TreeMap<>();
         for (NodeId member : to.map(List::of).orElseGet(members::all)) {
             expected.merge(
@@ -144,6 +149,13 @@ final class Surveys {
         unlessDone(round.result(), timeout.dividedBy(2), round::askMissing);
         unlessDone(round.result(), timeout, round::end);
         return round.result();
+    }
+
+    /** The configured timeout, extended for a large group. A survey ends earlier when all members have responded. */
+    private Duration timeout() {
+        Duration configured = host().settings().surveyTimeout();
+        Duration bySize = TIME_PER_MEMBER.multipliedBy(Math.min(members.all().size(), MEMBERS_TIMED_MAX));
+        return bySize.compareTo(configured) > 0 ? bySize : configured;
     }
 
     private List<NodeId> reachableDirectly(Collection<NodeId> members) {

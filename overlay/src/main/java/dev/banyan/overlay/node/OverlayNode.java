@@ -84,7 +84,7 @@ public final class OverlayNode implements Overlay {
     /** The link port is open before the node is complete. */
     private volatile boolean started;
 
-    private final RunningClock clock;
+    private final NodeClock clock;
     private final ControlPlane control;
     private final LinkService links;
     /** Empty on an edge node. */
@@ -120,7 +120,9 @@ public final class OverlayNode implements Overlay {
             ControlPlane control) {
         this.settings = settings;
         this.certificates = certificates;
-        this.clock = new RunningClock(System::nanoTime, settings.localPause(), this::paused);
+        this.clock = settings.edge().isEdge()
+                ? new LoopClock(settings.localPause(), this::paused)
+                : new RunningClock(System::nanoTime, settings.localPause(), this::paused);
         this.state = state;
         this.control = control;
         this.tls = tls;
@@ -130,7 +132,8 @@ public final class OverlayNode implements Overlay {
         links.identify(self);
         this.disk = new DiskPool(settings.disk(), settings.name());
         this.timer = NodeTimer.of(settings.name(), settings.light());
-        clock.tickOn(timer, links::isIdle);
+        clock.start(timer, links);
+        links.starvedWhile(clock::isStarved);
         certificates.ifPresent(watch -> this.timer.scheduleWithFixedDelay(
                 () -> disk.offer(watch::look), 0, CertificateWatch.LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
         this.cluster = control.cluster(state, links, dataAddress(), clock, groups.values());
@@ -543,7 +546,9 @@ public final class OverlayNode implements Overlay {
                             && state.map(StateDirectory::members)
                                     .orElse(List.of())
                                     .isEmpty(),
-                    clock);
+                    clock,
+                    // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
+                    cluster.isPresent() ? links::hasStarvedNeighbour : clock::isStarved);
         }
 
         @Override
@@ -612,7 +617,7 @@ public final class OverlayNode implements Overlay {
     }
 
     private void stopThreads() {
-        clock.stopTicking();
+        clock.stop();
         timer.shutdownNow();
         origins.close();
         disk.close();

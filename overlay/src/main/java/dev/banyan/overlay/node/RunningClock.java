@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import dev.banyan.overlay.link.LinkService;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Any thread; two reads, one after the other, never go back.
  */
-final class RunningClock implements LongSupplier {
+final class RunningClock implements NodeClock {
     /** More would tell the length of a pause more exactly, and wake an idle node more often. */
     private static final int TICKS_PER_PAUSE = 2;
 
@@ -109,7 +110,7 @@ final class RunningClock implements LongSupplier {
         ticking = true;
     }
 
-    /** Starts ticking on a timer, until {@link #stopTicking}. The clocks on one timer tick together. Call it once. */
+    /** Starts ticking on a timer, until {@link #stop}. The clocks on one timer tick together. Call it once. */
     void tickOn(ScheduledExecutorService timer, BooleanSupplier idle) {
         startTicking();
         keepTicking(timer, idle);
@@ -125,11 +126,24 @@ final class RunningClock implements LongSupplier {
     }
 
     /** Nobody has to read it any more; it runs with its source again. */
-    void stopTicking() {
+    @Override
+    public void stop() {
         ticking = false;
     }
 
-    Pauses pauses() {
+    @Override
+    public void start(ScheduledExecutorService timer, LinkService links) {
+        tickOn(timer, links::isIdle);
+    }
+
+    /** A core node may have neighbours that need the full rate. */
+    @Override
+    public boolean isStarved() {
+        return false;
+    }
+
+    @Override
+    public Pauses pauses() {
         return state.get().pauses();
     }
 }

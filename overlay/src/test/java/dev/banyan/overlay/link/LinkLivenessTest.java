@@ -43,6 +43,29 @@ class LinkLivenessTest {
     }
 
     @Test
+    void aStarvedNodePingsRarelyAndWaitsLonger() {
+        assertThat(liveness.starved(0, true)).isTrue();
+
+        assertThat(runUntil(0, 20_000 * MS))
+                .containsExactly("PING@3750", "PING@7750", "PING@11750", "SUSPECT@13000", "GIVE_UP@15000");
+    }
+
+    @Test
+    void aPeerThatHasAnnouncedItsStarvationIsGivenAsLong() {
+        liveness.ponged(0, LinkLiveness.STARVED);
+
+        assertThat(runUntil(0, 20_000 * MS)).contains("SUSPECT@13000").endsWith("GIVE_UP@15000");
+    }
+
+    @Test
+    void aPeerThatHasRecoveredIsGivenTheUsualTime() {
+        liveness.ponged(0, LinkLiveness.STARVED);
+        liveness.ponged(0, LinkLiveness.RECOVERED);
+
+        assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@3000");
+    }
+
+    @Test
     void pingsOnceASecondWhileItSendsOtherThings() {
         List<Long> pings = new ArrayList<>();
         for (long now = 0; now < 3500 * MS; now += 100 * MS) {

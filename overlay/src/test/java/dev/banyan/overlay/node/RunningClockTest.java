@@ -82,7 +82,7 @@ class RunningClockTest {
     @Test
     void whatIsReadRarelyAfterItsNodeHasEndedIsNoPause() {
         long begin = clock.getAsLong();
-        clock.stopTicking();
+        clock.stop();
 
         assertThat(millis(after(30_000) - begin)).isEqualTo(30_000);
         assertThat(millis(after(30_000) - begin)).isEqualTo(60_000);

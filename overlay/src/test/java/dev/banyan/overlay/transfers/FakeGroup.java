@@ -33,7 +33,8 @@ public final class FakeGroup implements GroupContext {
             (group, event) -> {},
             reason -> {},
             false,
-            System::nanoTime);
+            System::nanoTime,
+            () -> false);
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 

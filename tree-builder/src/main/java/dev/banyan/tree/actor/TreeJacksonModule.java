@@ -44,6 +44,7 @@ public final class TreeJacksonModule extends RecordModule {
             new NamedType(AttachMessage.Detached.class, "A.Detached"),
             new NamedType(AttachMessage.Pace.class, "A.Pace"),
             new NamedType(AttachMessage.Active.class, "A.Active"),
+            new NamedType(AttachMessage.ReportAgain.class, "A.ReportAgain"),
             new NamedType(MemberMessage.BuiltBy.class, "M.BuiltBy"),
             new NamedType(NiceMessage.HeartBeat.class, "N.HeartBeat"),
             new NamedType(NiceMessage.LeaderHeartBeat.class, "N.LeaderHeartBeat"),

@@ -21,6 +21,9 @@ final class AttachContext {
     /** Raised by late answers, late heartbeats and late timers; see {@link #patient}. */
     final FalseAlarms overload = new FalseAlarms();
 
+    /** Whether the node is short of CPU time. It then opens few connections, and takes the first free slot that it finds. */
+    boolean starved;
+
     private long nowNanos;
     private final Effects<Effect> effects = new Effects<>();
 
@@ -69,7 +72,7 @@ final class AttachContext {
 
     /** Returns a timeout or a pause in nanoseconds, extended while this node or its peers are overloaded. */
     long patient(Duration usual) {
-        return overload.factor() * usual.toNanos();
+        return (starved ? FalseAlarms.MOST : overload.factor()) * usual.toNanos();
     }
 
     /** The period with a random part of up to a quarter either way, so that members do not act in step. */

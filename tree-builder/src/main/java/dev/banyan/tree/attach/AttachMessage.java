@@ -290,9 +290,20 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param freeSlots of the sender
      * @param slots of the sender
      * @param coordinate of the sender
+     * @param subtreeSize the members that the sender knows in its subtree, including itself; absent before version 5
      */
-    record Report(List<MembershipRecord> memberRecords, int slots, int freeSlots, Coordinate coordinate)
+    record Report(
+            List<MembershipRecord> memberRecords,
+            int slots,
+            int freeSlots,
+            Coordinate coordinate,
+            Optional<Integer> subtreeSize)
             implements AttachMessage {
+        /** As version 4 sends it. */
+        public Report(List<MembershipRecord> memberRecords, int slots, int freeSlots, Coordinate coordinate) {
+            this(memberRecords, slots, freeSlots, coordinate, Optional.empty());
+        }
+
         public Report {
             memberRecords = List.copyOf(memberRecords);
         }
@@ -303,7 +314,8 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(memberRecords, MembershipRecord::wireBytes)
                     + WireBytes.of(slots)
                     + WireBytes.of(freeSlots)
-                    + coordinate.wireBytes();
+                    + coordinate.wireBytes()
+                    + WireBytes.of(subtreeSize, size -> WireBytes.of(size.intValue()));
         }
 
         @Override
@@ -421,6 +433,23 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
+    /**
+     * Asks a child to report its whole subtree again. Only for a child that has reported its size.
+     *
+     * @param knownSize the members that the sender knows in that subtree, including the child
+     */
+    record ReportAgain(int knownSize) implements AttachMessage {
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("A.ReportAgain") + WireBytes.of(knownSize);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.reportAgain(this);
+        }
+    }
+
     /** One method per kind of message. */
     interface Visitor {
         void probeRequest(ProbeRequest message);
@@ -464,5 +493,7 @@ public sealed interface AttachMessage extends TreeMessage {
         void pace(Pace message);
 
         void active(Active message);
+
+        void reportAgain(ReportAgain message);
     }
 }

@@ -24,6 +24,7 @@ final class AttachParts {
     final FailoverDuty failover;
     final RootDuty rootDuty;
     final IdleMode idle;
+    final RosterAudit audit;
     final Reports reports;
 
     final ParentSearch search;
@@ -48,6 +49,7 @@ final class AttachParts {
         probes = new Probes(context, table, vivaldi);
         failover = new FailoverDuty(context, place, children);
         rootDuty = new RootDuty(context, place, children, roster);
+        audit = new RosterAudit(context, children, roster);
         idle = new IdleMode(context, place, rootDuty);
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));

@@ -88,6 +88,7 @@ public final class Attachment implements TreeProtocol {
         parts.idle.tick();
         parts.rootDuty.tick();
         parts.roster.tick();
+        parts.audit.tick();
         parts.reports.tick();
         parts.improvement.tick();
         parts.departure.tick();
@@ -112,6 +113,7 @@ public final class Attachment implements TreeProtocol {
         next = Math.min(next, parts.changes.nextWakeNanos());
         next = Math.min(next, parts.reports.nextWakeNanos());
         next = Math.min(next, parts.idle.nextWakeNanos());
+        next = Math.min(next, parts.audit.nextWakeNanos());
         return Math.min(next, parts.improvement.nextWakeNanos());
     }
 

@@ -28,6 +28,12 @@ final class Children {
         long askedToMoveAtNanos = Long.MIN_VALUE;
         /** Whether nothing came over its link for a while. */
         boolean silent;
+        /** The size of its subtree according to its last report; 0 if it reports none. */
+        int reportedSize;
+        /** When to ask it for a full report, and how often it has been asked; see {@link RosterAudit}. */
+        long auditNanos = Long.MAX_VALUE;
+
+        int audits;
         /** Where a child that only dials out was last told to go if this node is lost. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
 

@@ -239,6 +239,12 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     @Override
+    public @Nullable Void starved(Input.Starved input) {
+        parts.idle.starved(input.starved());
+        return null;
+    }
+
+    @Override
     public @Nullable Void activity(Input.Activity input) {
         parts.idle.hostActive(input.lasting());
         return null;

@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * Slows the root heartbeat down while nothing happens in the tree. Members report activity towards the root, which
- * decides for the whole tree and announces each change with a {@link AttachMessage.Pace}.
+ * decides for the whole tree and announces each change with a {@link AttachMessage.Pace}. A member that is short of
+ * CPU time slows its own subtree down in the same way, whatever the root has decided.
  */
 final class IdleMode {
     /** The minimum time between two reports to one parent, however many descendants are active. */
@@ -19,6 +20,11 @@ final class IdleMode {
     private final RootDuty rootDuty;
     private final long afterNanos;
     private boolean lasting;
+
+    /** The interval that the parent has announced, or that this root has decided on; 0 for the full rate. */
+    private long givenNanos;
+
+    private long forwardedNanos = Long.MIN_VALUE;
     private long activeAtNanos;
     private long nextReportNanos = Long.MIN_VALUE;
 
@@ -40,11 +46,8 @@ final class IdleMode {
         activeAtNanos = context.now();
         NodeId parent = place.parent();
         if (place.isRoot()) {
-            if (place.isIdle()) {
-                pace(0);
-                rootDuty.beatNow();
-            }
-        } else if (parent != null && context.now() >= nextReportNanos && (afterNanos > 0 || place.isIdle())) {
+            pace(0);
+        } else if (parent != null && context.now() >= nextReportNanos && (afterNanos > 0 || givenNanos > 0)) {
             nextReportNanos = context.now() + REPORT_GAP_NANOS;
             context.sendOnLink(parent, new AttachMessage.Active());
         }
@@ -57,6 +60,7 @@ final class IdleMode {
      */
     void placeChanged(boolean optimisation) {
         pace(0);
+        forwardedNanos = Long.MIN_VALUE;
         nextReportNanos = context.now();
         if (lasting || !optimisation) {
             active();
@@ -66,7 +70,7 @@ final class IdleMode {
     /** Adopts the parent's pace. */
     void announced(AttachMessage.Pace announced) {
         pace(announced.intervalNanos());
-        if (place.isIdle()) {
+        if (givenNanos > 0) {
             nextReportNanos = context.now();
             if (lasting) {
                 active();
@@ -74,10 +78,37 @@ final class IdleMode {
         }
     }
 
+    void starved(boolean nowStarved) {
+        context.starved = nowStarved;
+        pace(givenNanos);
+    }
+
+    /** Whether to forward the heartbeat that has just arrived. A member that is slower than its parent skips most of them. */
+    boolean forwardsHeartbeat(boolean reattaches) {
+        boolean due = reattaches
+                || place.idleIntervalNanos() == givenNanos
+                || forwardedNanos <= context.now() - place.idleIntervalNanos();
+        if (due) {
+            forwardedNanos = context.now();
+        }
+        return due;
+    }
+
+    private long slowNanos() {
+        return Math.max(
+                context.settings.idle().beaconInterval().toNanos(),
+                context.settings.beaconInterval().toNanos());
+    }
+
     private void pace(long intervalNanos) {
-        if (intervalNanos != place.idleIntervalNanos()) {
-            place.pace(intervalNanos);
-            rootDuty.passOn(new AttachMessage.Pace(intervalNanos));
+        givenNanos = intervalNanos;
+        long effectiveNanos = context.starved && intervalNanos == 0 ? slowNanos() : intervalNanos;
+        if (effectiveNanos != place.idleIntervalNanos()) {
+            place.pace(effectiveNanos);
+            rootDuty.passOn(new AttachMessage.Pace(effectiveNanos));
+            if (effectiveNanos == 0 && place.isRoot()) {
+                rootDuty.beatNow();
+            }
         }
     }
 
@@ -91,9 +122,7 @@ final class IdleMode {
             active();
         }
         if (place.isRoot() && afterNanos > 0 && context.now() - activeAtNanos >= afterNanos) {
-            pace(Math.max(
-                    context.settings.idle().beaconInterval().toNanos(),
-                    context.settings.beaconInterval().toNanos()));
+            pace(slowNanos());
         }
     }
 }

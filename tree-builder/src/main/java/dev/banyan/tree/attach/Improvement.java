@@ -80,7 +80,7 @@ final class Improvement {
         if (context.now() < nextNanos) {
             return;
         }
-        if (context.overload.factor() == FalseAlarms.MOST && promised == null) {
+        if ((context.overload.factor() == FalseAlarms.MOST || context.starved) && promised == null) {
             // Round trips measure queues now, not distances. A move would be arbitrary and add to the load.
             schedule();
             return;

@@ -80,12 +80,13 @@ final class ParentChoice {
         }
         boolean move = goal.urgency() == Urgency.MOVE;
         int limit = move ? context.settings.lookLimit() : context.settings.exploreLimit();
-        boolean better = goal.urgency() != Urgency.ORPHAN && fullCost < openCost && redirects.size() < limit;
+        boolean better =
+                goal.urgency() != Urgency.ORPHAN && !context.starved && fullCost < openCost && redirects.size() < limit;
         boolean explore = full != null && (open == null ? !move || redirects.size() < limit : better);
         if (explore && full != null) {
             return Optional.of(new Choice(full.node));
         }
-        Optional<Choice> displacement = goal.urgency() == Urgency.ORPHAN && open != null
+        Optional<Choice> displacement = (goal.urgency() == Urgency.ORPHAN || context.starved) && open != null
                 ? Optional.empty()
                 : takeover.best(
                         new Takeover.Taker(goal.urgency(), openCost, subtreeSize, freeSlots, place),
@@ -95,6 +96,25 @@ final class ParentChoice {
             return displacement;
         }
         return open == null ? Optional.empty() : Optional.of(new Choice(open.node));
+    }
+
+    /**
+     * Picks the one child of a full member that a starved node asks next, without probing: one with a free slot, or else one with a small
+     * subtree. The choice is random, so that nodes which search at the same time spread out.
+     */
+    Optional<NodeId> descend(List<ChildHint> children, Predicate<NodeId> isUsable) {
+        List<ChildHint> usable = children.stream()
+                .filter(hint -> hint.slots() > 0 && isUsable.test(hint.child()))
+                .toList();
+        List<ChildHint> open =
+                usable.stream().filter(hint -> hint.freeSlots() > 0).toList();
+        List<ChildHint> options = open.isEmpty() ? usable : open;
+        if (options.isEmpty()) {
+            return Optional.empty();
+        }
+        ChildHint one = options.get(context.random.nextInt(options.size()));
+        ChildHint other = options.get(context.random.nextInt(options.size()));
+        return Optional.of((one.subtreeSize() <= other.subtreeSize() ? one : other).child());
     }
 
     /**

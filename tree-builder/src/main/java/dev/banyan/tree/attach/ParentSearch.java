@@ -333,7 +333,11 @@ final class ParentSearch {
         if (goal.urgency() == Urgency.MOVE) {
             table.fruitless(from, (long) (context.settings.lookRevisit() * surroundings.lookNanos()));
         }
-        for (ChildHint hint : hints) {
+        boolean descends = context.starved && context.id().isDialable() && goal.urgency() != Urgency.MOVE;
+        if (descends && !goal.onlyAdvised() && redirects.size() < context.settings.lookLimit()) {
+            choice.descend(hints, this::isUsable).ifPresent(preferred::add);
+        }
+        for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
             if (hint.child().equals(context.id()) || !isPromising(goal, from, hint)) {
                 continue;
             }
@@ -588,7 +592,8 @@ final class ParentSearch {
         }
         phase = Phase.WAITING;
         deadlineNanos = context.now()
-                + context.jittered(context.patient(context.settings.retryDelay()) << Math.min(round, MAX_ROUND_SHIFT));
+                + context.jittered(context.patient(context.settings.retryDelay())
+                        << Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0)));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();

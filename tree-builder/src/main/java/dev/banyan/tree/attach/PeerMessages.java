@@ -115,6 +115,7 @@ final class PeerMessages implements AttachMessage.Visitor {
 
     @Override
     public void beacon(AttachMessage.RootHeartbeat message) {
+        boolean wasAttached = parts.place.isAttached();
         if (parts.place.hasParent(from) && parts.place.beacon(message)) {
             boolean missedIt = parts.search
                     .goal()
@@ -123,8 +124,10 @@ final class PeerMessages implements AttachMessage.Visitor {
             if (missedIt && !parts.search.isMoving() && parts.place.isAttached()) {
                 parts.changes.recovered("the root heartbeat has resumed");
             }
-            parts.rootDuty.passOn(
-                    new AttachMessage.RootHeartbeat(message.number(), parts.place.delayNanos(), message.heldNanos()));
+            if (parts.idle.forwardsHeartbeat(!wasAttached)) {
+                parts.rootDuty.passOn(new AttachMessage.RootHeartbeat(
+                        message.number(), parts.place.delayNanos(), message.heldNanos()));
+            }
         }
     }
 
@@ -170,6 +173,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             return;
         }
         child.coordinate = message.coordinate();
+        child.reportedSize = Math.max(0, message.subtreeSize().orElse(0));
         child.freeSlots = Math.max(0, Math.min(message.freeSlots(), child.member.slots()));
         for (MembershipRecord memberRecord : message.memberRecords()) {
             if (memberRecord.member().id().equals(from)) {
@@ -223,6 +227,19 @@ final class PeerMessages implements AttachMessage.Visitor {
     public void pace(AttachMessage.Pace message) {
         if (parts.place.hasParent(from)) {
             parts.idle.announced(message);
+        }
+    }
+
+    @Override
+    public void reportAgain(AttachMessage.ReportAgain message) {
+        if (!parts.place.hasParent(from)) {
+            return;
+        }
+        if (message.knownSize() <= parts.roster.size() + 1) {
+            parts.reports.beginAnew();
+        } else if (!parts.search.isActive()) {
+            // A new attach number makes the ancestors evict the members that are not named again.
+            parts.place.renew();
         }
     }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * is. A live parent proves nothing (two orphans can adopt each other); only a fresh beacon does.
  */
 final class Place {
+    /** A starved member waits this many beacon timeouts: about as long as its links wait. */
+    private static final int STARVED_TIMEOUTS = 12;
+
     private final AttachContext context;
     private @Nullable NodeId parent;
     private String parentAddress = "";
@@ -137,7 +140,8 @@ final class Place {
 
     /** How old the last beacon may be; longer while beacons are slow. */
     long beaconTimeoutNanos() {
-        return falseAlarms.factor() * context.settings.beaconTimeout().toNanos() + slackNanos();
+        int factor = context.starved ? STARVED_TIMEOUTS : falseAlarms.factor();
+        return factor * context.settings.beaconTimeout().toNanos() + slackNanos();
     }
 
     /** What an idle tree adds to the timeout. It applies until the first beacon at the full rate has arrived. */
@@ -259,7 +263,7 @@ final class Place {
             leaveStream();
             beaconNumber = -1;
             beaconAtNanos = context.now()
-                    - FalseAlarms.MOST * context.settings.beaconTimeout().toNanos()
+                    - STARVED_TIMEOUTS * context.settings.beaconTimeout().toNanos()
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
             seemsLost = false;

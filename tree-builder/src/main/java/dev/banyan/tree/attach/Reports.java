@@ -21,6 +21,7 @@ final class Reports {
     private int toldFreeSlots = NEVER_TOLD;
     private @Nullable Coordinate toldCoordinate;
     private boolean coordinateDue;
+    private int toldSize;
 
     Reports(AttachContext context, Place place, Children children, SubtreeMembers roster, Vivaldi vivaldi) {
         this.context = context;
@@ -49,6 +50,7 @@ final class Reports {
         }
         toldFreeSlots = children.freeOrphanSlots();
         toldCoordinate = vivaldi.coordinate();
+        toldSize = roster.size();
         coordinateDue = false;
         nextReportNanos = context.now() + context.settings.reportInterval().toNanos();
         List<MembershipRecord> news = new ArrayList<>();
@@ -59,7 +61,10 @@ final class Reports {
             news.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }
         news.addAll(roster.takeNews(context.settings.memberRecordLimit() - news.size()));
-        context.sendOnLink(parent, new AttachMessage.Report(news, context.self.slots(), toldFreeSlots, toldCoordinate));
+        context.sendOnLink(
+                parent,
+                new AttachMessage.Report(
+                        news, context.self.slots(), toldFreeSlots, toldCoordinate, Optional.of(toldSize + 1)));
     }
 
     long nextWakeNanos() {
@@ -67,6 +72,10 @@ final class Reports {
     }
 
     private boolean hasNews() {
-        return coordinateDue || place.isRenewed() || roster.hasNews() || toldFreeSlots != children.freeOrphanSlots();
+        return coordinateDue
+                || place.isRenewed()
+                || roster.hasNews()
+                || toldSize != roster.size()
+                || toldFreeSlots != children.freeOrphanSlots();
     }
 }

@@ -13,6 +13,8 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     /** Members that a node which only dials out compares with its parent in one look. */
     private static final int OUTBOUND_PROSPECTS = 2;
 
+    private static final int STARVED_RANDOM_SOURCES = 2;
+
     private final AttachParts parts;
     private final AttachContext context;
 
@@ -28,6 +30,9 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
 
     @Override
     public List<NodeId> sources() {
+        if (context.starved) {
+            return fewSources();
+        }
         int width = context.settings.probeWidth();
         LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(sources::add);
@@ -46,6 +51,22 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
             sources.add(successor.id());
         }
         addContacts(sources);
+        return new ArrayList<>(sources);
+    }
+
+    /** The oldest contact not asked yet, which founding a tree depends on, and two others at random. */
+    private List<NodeId> fewSources() {
+        List<NodeId> contacts = new ArrayList<>(parts.rootDuty.contacts());
+        contacts.removeIf(this::isExcluded);
+        LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
+        contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(1).forEach(sources::add);
+        Member root = parts.place.root();
+        if (root != null && !parts.search.hasAsked(root.id())) {
+            sources.add(root.id());
+        }
+        for (int i = 0; i < STARVED_RANDOM_SOURCES && !contacts.isEmpty(); i++) {
+            sources.add(contacts.remove(context.random.nextInt(contacts.size())));
+        }
         return new ArrayList<>(sources);
     }
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Who is in the tree below this node; tells who comes and goes, and which of them is the best root. */
 final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
+    /** Reports take this many times longer to climb a starved tree. */
+    private static final int STARVED_GRACES = 5;
+
     private final AttachContext context;
     private final Place place;
     /** The best of all; null: to be looked for when somebody asks. */
@@ -61,6 +64,11 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     @Override
     protected long nowNanos() {
         return context.now();
+    }
+
+    @Override
+    protected long graceNanos() {
+        return (context.starved ? STARVED_GRACES : 1) * super.graceNanos();
     }
 
     @Override

@@ -60,7 +60,7 @@ final class Join {
     }
 
     long wakeNanos() {
-        return deadlineNanos;
+        return state.idle ? NiceState.NEVER : deadlineNanos;
     }
 
     /** Starts (over): ask the hinted leaders in turn, then walk. */
@@ -108,7 +108,7 @@ final class Join {
         }
         if (!isNeeded()) {
             stop();
-        } else if (state.now >= deadlineNanos) {
+        } else if (state.now >= deadlineNanos && !state.idle) {
             if (step == Step.PAUSED) {
                 next();
             } else {
@@ -172,9 +172,20 @@ final class Join {
         return state.layers.size() == layer && (layer == 0 || state.leads(layer - 1));
     }
 
+    /** Continues after the tree was idle, at a random time within the spread, because many members may do so at once. */
+    void resume(long spreadNanos) {
+        if (isActive()) {
+            deadlineNanos = Math.max(deadlineNanos, state.now + (long) (state.random.nextDouble() * spreadNanos));
+        }
+    }
+
     private void next() {
         hops = 0;
-        if (hints.isEmpty()) {
+        if (state.idle) {
+            // Without heartbeats no cluster would split, and a starved member must not add a walk to its load.
+            step = Step.PAUSED;
+            deadlineNanos = state.now;
+        } else if (hints.isEmpty()) {
             walk();
         } else {
             enter(hints.remove());

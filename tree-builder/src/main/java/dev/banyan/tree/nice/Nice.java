@@ -18,6 +18,9 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int LONELY_FAILURES = 3;
 
+    /** A walk opens dozens of connections, so resumed joins are spread this many times further than resumed heartbeats. */
+    private static final int JOIN_SPREAD_FACTOR = 10;
+
     private final NiceState state;
     private final NiceLimits limits;
     private final Join join;
@@ -205,6 +208,7 @@ public final class Nice implements TreeProtocol {
             graceEndsNanos = state.now + 2 * spreadNanos;
             failure.forgetSilence();
             heartBeats.resume();
+            join.resume(JOIN_SPREAD_FACTOR * spreadNanos);
             rendezvous.pollNow();
         }
     }

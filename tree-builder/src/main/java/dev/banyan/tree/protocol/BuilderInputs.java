@@ -39,6 +39,11 @@ public abstract class BuilderInputs implements Input.Visitor<Boolean> {
     }
 
     @Override
+    public Boolean starved(Input.Starved input) {
+        return false;
+    }
+
+    @Override
     public Boolean activity(Input.Activity input) {
         return false;
     }

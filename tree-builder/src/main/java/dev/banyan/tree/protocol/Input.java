@@ -129,6 +129,14 @@ public sealed interface Input {
         }
     }
 
+    /** The node has become short of CPU time, or has recovered. */
+    record Starved(boolean starved) implements Input {
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.starved(this);
+        }
+    }
+
     /** Tells a builder that the whole tree has become idle, or active again. */
     record IdleChanged(boolean idle) implements Input {
         @Override
@@ -170,6 +178,8 @@ public sealed interface Input {
         R movesHeld(MovesHeld input);
 
         R activity(Activity input);
+
+        R starved(Starved input);
 
         R idleChanged(IdleChanged input);
 

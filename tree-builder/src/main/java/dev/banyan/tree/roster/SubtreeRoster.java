@@ -81,6 +81,11 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /** The time of the input at hand. */
     protected abstract long nowNanos();
 
+    /** How long a missing member is kept, in nanoseconds. */
+    protected long graceNanos() {
+        return graceNanos;
+    }
+
     /** Whether this node is the root. */
     protected abstract boolean isRoot();
 
@@ -242,7 +247,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
 
     private void miss(NodeId node, Absence absence) {
         missing.putIfAbsent(node, absence);
-        strikeNanos = Math.min(strikeNanos, absence.sinceNanos + graceNanos);
+        strikeNanos = Math.min(strikeNanos, absence.sinceNanos + graceNanos());
     }
 
     /** Of a link that another line reports since, only that line knows the end. */
@@ -334,7 +339,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         List<NodeId> overdue = new ArrayList<>();
         strikeNanos = Long.MAX_VALUE;
         missing.forEach((node, absence) -> {
-            long due = absence.sinceNanos + graceNanos;
+            long due = absence.sinceNanos + graceNanos();
             if (nowNanos() >= due) {
                 overdue.add(node);
             } else {

@@ -70,12 +70,13 @@ class PackageDirectionTest {
                 Part.of("overlay.membership.core", "tree.protocol", "tree.config"),
                 Part.of(
                         "overlay.membership",
+                        "overlay",
                         "overlay.membership.core",
                         "tree.actor",
                         "tree.protocol",
                         "tree.latency",
                         "tree.config"),
-                Part.of("overlay.seed.core", "overlay.membership.core", "tree.protocol", "tree.config"),
+                Part.of("overlay.seed.core", "overlay.membership.core", "tree.protocol"),
                 Part.of("overlay.mail.core", "tree.protocol"),
                 Part.of(
                         "overlay.mail",

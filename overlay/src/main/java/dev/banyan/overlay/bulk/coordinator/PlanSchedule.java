@@ -18,8 +18,12 @@ final class PlanSchedule {
     /** Members may come by the thousand. */
     private static final int LOOKS_PER_INTERVAL = 10;
 
+    /** Every member receives every plan in full, so the interval grows by its configured length for this many members. */
+    private static final int MEMBERS_PER_INTERVAL = 100;
+
     private final StripePlanner planner;
-    private final long intervalNanos;
+    private final long leastIntervalNanos;
+    private long intervalNanos;
     private boolean rosterChanged = true;
     private boolean ratesChanged;
 
@@ -33,6 +37,7 @@ final class PlanSchedule {
 
     PlanSchedule(StripePlanner planner, long intervalNanos) {
         this.planner = planner;
+        this.leastIntervalNanos = intervalNanos;
         this.intervalNanos = intervalNanos;
     }
 
@@ -66,6 +71,7 @@ final class PlanSchedule {
      * @param limited whether what each member sends of the file is bounded
      */
     PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean limited, long nowNanos) {
+        intervalNanos = leastIntervalNanos * Math.max(1, roster.size() / MEMBERS_PER_INTERVAL);
         planner.limited(limited);
         planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;

@@ -147,7 +147,7 @@ public final class StripePlanner {
      */
     private boolean isCutOff(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         return !header.source().isDialable()
-                && planned.childrenOf(header.source(), Set.of()).stream()
+                && planned.childrenOf(header.source(), new TreeSet<>()).stream()
                         .anyMatch(child -> !roster.containsKey(child.node()));
     }
 

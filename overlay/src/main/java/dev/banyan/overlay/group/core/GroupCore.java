@@ -259,6 +259,17 @@ public final class GroupCore {
         });
     }
 
+    /**
+     * This node has become short of CPU time, or has recovered. While starved, it runs its subtree at the rates of an idle tree and does not look
+     * for a better parent. Only in groups with edge nodes, which have no member that needs the full rate.
+     */
+    public void starved(long now, boolean starved) {
+        begin(now);
+        values().starved(starved);
+        tellTree(new Input.Starved(starved));
+        finish();
+    }
+
     /** The tree builder offers its candidates, nearest first; they replace those before. */
     public void candidates(long now, List<Candidate> nearestFirst) {
         begin(now);

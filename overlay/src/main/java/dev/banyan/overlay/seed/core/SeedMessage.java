@@ -1,7 +1,6 @@
 package dev.banyan.overlay.seed.core;
 
 import dev.banyan.overlay.membership.core.CoreCluster;
-import dev.banyan.tree.config.Names;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,8 +24,9 @@ public sealed interface SeedMessage {
     record Introduce(long sequence, String group, long incarnation, boolean root, List<NodeId> members)
             implements SeedMessage {
         public Introduce {
-            if (!Names.SIMPLE.matcher(group).matches() || incarnation < 0) {
-                throw new IllegalArgumentException("invalid group name or incarnation");
+            requireText(group);
+            if (incarnation < 0) {
+                throw new IllegalArgumentException("negative incarnation " + incarnation);
             }
             members = bounded(members);
             members.forEach(member -> requireText(member.name(), member.address()));

@@ -133,6 +133,11 @@ final class SeedSearch {
             fromOthers = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
             askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(backOffNanos() * 4));
+        } else if (answeredInRound) {
+            // The node has contacts and is searching among them, so one seed suffices.
+            fromSeeds = 1;
+            fromOthers = 0;
+            askNanos = nowNanos + randomised(backOffNanos());
         } else {
             fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
             fromOthers = ASKED_AT_ONCE - fromSeeds;

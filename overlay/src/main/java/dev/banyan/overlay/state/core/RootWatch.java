@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RootWatch {
     private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long STARVED_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
     /** The longest that a verdict is postponed, and the time for which a root counts as new. */
     private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** With fewer members, wrong verdicts are cheap. */
@@ -28,6 +29,7 @@ final class RootWatch {
     /** The owners of entries that are not in the roster, and since when; earliest first. */
     private LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
 
+    private long missedNanos = MISSED_NANOS;
     private boolean isRoot;
     private long newUntilNanos;
     /** Until when the roster counts as growing. */
@@ -39,6 +41,11 @@ final class RootWatch {
         newUntilNanos = nowNanos + MISSED_MAX_NANOS;
         growingUntilNanos = nowNanos;
         present.forEach(member -> came(member, nowNanos));
+    }
+
+    /** Members of a starved group take longer to find a new parent. */
+    void starved(boolean starved) {
+        missedNanos = starved ? STARVED_MISSED_NANOS : MISSED_NANOS;
     }
 
     void end() {
@@ -58,7 +65,7 @@ final class RootWatch {
         members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
         boolean returned = missed.remove(member.name()) != null;
         if (returned && (nowNanos < newUntilNanos || missed.size() >= MANY)) {
-            growingUntilNanos = nowNanos + MISSED_NANOS;
+            growingUntilNanos = nowNanos + missedNanos;
         }
     }
 
@@ -97,6 +104,6 @@ final class RootWatch {
         long sinceNanos = missed.values().iterator().next();
         long latestNanos = sinceNanos + MISSED_MAX_NANOS;
         boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
-        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + MISSED_NANOS, growingUntilNanos));
+        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + missedNanos, growingUntilNanos));
     }
 }

@@ -28,6 +28,9 @@ public final class StateCore {
     private static final long MEMBER_TABLE_BYTES_MAX = 32L << 20;
     /** A neighbour gets news at most so often, each value once. The first after a rest goes at once. */
     static final long NEWS_EVERY_NANOS = 50_000_000L;
+
+    /** The same on a starved node. When members join by the hundred, each join would otherwise cost every member a message. */
+    private static final long STARVED_NEWS_EVERY_NANOS = 1_000_000_000L;
     /** That part of the longest message is what is filled, since {@link #KEY_BYTES} is an estimate. A single longer value goes alone. */
     private static final int MESSAGE_PARTS = 2;
     /** About what a key and a version, or a presence, take in a message besides names. */
@@ -57,6 +60,7 @@ public final class StateCore {
     /** Of the last value that this node has written, in whichever table. */
     private long number;
 
+    private boolean starved;
     private long nowNanos;
     /** Who has sent the message at hand; null if nobody. */
     private @Nullable Neighbour speaker;
@@ -72,6 +76,12 @@ public final class StateCore {
         this.messageBytes = settings.messageBytesMax() / MESSAGE_PARTS;
         this.questions = new QueryRouter(this.self, messageBytes, actions);
         this.life = self.incarnation();
+    }
+
+    /** Sets whether this node is short of CPU time. */
+    public void starved(boolean nowStarved) {
+        starved = nowStarved;
+        watch.starved(nowStarved);
     }
 
     // ---- the application
@@ -437,7 +447,7 @@ public final class StateCore {
         if (more) {
             neighbour.untaken++;
         } else {
-            neighbour.nextNanos = nowNanos + NEWS_EVERY_NANOS;
+            neighbour.nextNanos = nowNanos + (starved ? STARVED_NEWS_EVERY_NANOS : NEWS_EVERY_NANOS);
             // A hash table never shrinks, and this one may have held every key.
             neighbour.due = new LinkedHashSet<>();
         }
