@@ -204,7 +204,8 @@ public final class MailService {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
-            tell(now -> seeds.unreachable(now, address, end.cause(), isRefusal(end.reason())));
+            String cause = end.reason() == LinkReason.CONNECTION_REFUSED ? "connection refused" : end.cause();
+            tell(now -> seeds.unreachable(now, address, cause, isRefusal(end.reason())));
         }
     }
 

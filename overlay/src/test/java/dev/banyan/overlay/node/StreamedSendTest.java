@@ -112,8 +112,10 @@ class StreamedSendTest {
         assertThat(atSource.state()).isEqualTo(TransferStatus.State.SENDING);
         assertThat(atSource.fileBytes()).isEqualTo(2 * MEGABYTE);
 
+        // Before it is attached, because the running transfer is announced to it at once.
+        Path target = Files.createDirectories(party.target("d"));
+        nodes.node("d").member("resting").receiveInto(target);
         party.add("d");
-        party.receiveAt("d");
         producer.give(content, 2 * MEGABYTE, content.length);
         producer.queue.complete();
         Transfer transfer = producer.sent.get(SOON.toSeconds(), TimeUnit.SECONDS);
