@@ -142,7 +142,8 @@ class NettyReferencesTest {
         List<Path> files;
         try (Stream<Path> walk = Files.walk(classes)) {
             files = walk.filter(file -> file.toString().endsWith(".class"))
-                    .filter(file -> netty42 || !(file.endsWith("PromptLoops.class") || isStandaloneOnly(file)))
+                    .filter(file -> netty42
+                            || !(file.getFileName().toString().startsWith("PromptLoops") || isStandaloneOnly(file)))
                     .toList();
         }
         List<Member> used = new ArrayList<>();

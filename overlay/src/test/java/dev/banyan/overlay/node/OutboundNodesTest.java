@@ -147,7 +147,8 @@ class OutboundNodesTest {
             Path app = Files.createDirectories(
                     directory.resolve("build-" + version).resolve("app"));
             Files.write(app.resolve("binary"), content(10 + version));
-            assertThat(Nodes.results(runner.send(app)).get("device").outcome()).isEqualTo(MemberResult.Outcome.VERIFIED);
+            assertThat(Nodes.results(runner.send(app)).get("device").outcome())
+                    .isEqualTo(MemberResult.Outcome.VERIFIED);
         }
         Transfer rollback = get(runner.rollback("app", Optional.empty(), SendOptions.defaults()));
         assertThat(Nodes.results(rollback).get("device").outcome()).isEqualTo(MemberResult.Outcome.VERIFIED);
