@@ -379,7 +379,6 @@ class StateSimulationTest {
         Book book = new Book(group);
         book.put(5);
         simulation.runFor(Duration.ofSeconds(1));
-        becomeIdle(group);
         long calm = messagesWithinFiveSeconds(group);
         long now = simulation.nowNanos();
         for (int i = 0; i < 5000; i++) {

@@ -304,7 +304,6 @@ final class Place {
         stallExcused = false;
         if (seemsLost) {
             seemsLost = false;
-            context.overload.add(context.now());
             falseAlarms.add(context.now());
         }
         return true;
