@@ -31,6 +31,7 @@ public final class Attachment implements TreeProtocol {
     /** Asking all parts anew after every message would cost more than most messages. */
     private long wakeNanos = NEVER;
 
+    private long lastTurnNanos;
     private long placeTurns;
 
     /**
@@ -70,10 +71,12 @@ public final class Attachment implements TreeProtocol {
     private void noticeStall() {
         AttachContext context = parts.context;
         context.overload.forget(context.now());
-        if (wakeNanos < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
+        // A part may ask for a time that has already passed, which is no sign of a stall.
+        if (Math.max(wakeNanos, lastTurnNanos) < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
             context.overload.add(context.now());
             parts.place.stalled();
         }
+        lastTurnNanos = context.now();
     }
 
     private void housekeeping() {

@@ -80,7 +80,8 @@ final class Probes {
         unanswered.remove(reply.sequence());
         awaited.remove(reply.sequence());
         long rttNanos = Math.max(1, context.now() - probe.sentNanos());
-        if (rttNanos > context.patient(context.settings.probeTimeout())) {
+        // The longest round trips on earth exceed the timeout without any overload.
+        if (rttNanos > context.settings.probeTimeout().toNanos() + context.patient(context.settings.probeTimeout())) {
             context.overload.add(context.now());
         }
         vivaldi.measured(from, reply.position().coordinate(), rttNanos);
