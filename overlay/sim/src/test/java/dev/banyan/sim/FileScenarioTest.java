@@ -272,10 +272,13 @@ class FileScenarioTest {
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());
-        int changed = CHUNKS - unchanged.cardinality();
+        long changed = CHUNKS - unchanged.cardinality();
         assertThat(receivers(group))
                 .as(SimGroups.rerun(group.simulation()))
-                .allMatch(node -> receivedBytes(node, id) <= (changed + 1L) * CHUNK);
+                .map(node -> node.transfers().transfer(id).orElseThrow().core().stats())
+                .allMatch(stats -> stats.receivedBytes() - stats.duplicateBytes() <= changed * CHUNK)
+                // A late chunk that is requested from a second neighbour may arrive twice.
+                .allMatch(stats -> stats.duplicateBytes() <= Math.max(1L, stats.requestedChunks()) * CHUNK);
     }
 
     @ParameterizedTest
