@@ -72,7 +72,8 @@ public final class Attachment implements TreeProtocol {
         AttachContext context = parts.context;
         context.overload.forget(context.now());
         // A part may ask for a time that has already passed, which is no sign of a stall.
-        if (Math.max(wakeNanos, lastTurnNanos) < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
+        if (Math.max(wakeNanos, lastTurnNanos)
+                < context.now() - context.settings.beaconTimeout().toNanos() / 2) {
             context.overload.add(context.now());
             parts.place.stalled();
         }

@@ -60,6 +60,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         contacts.removeIf(this::isExcluded);
         LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
         contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(1).forEach(sources::add);
+        oldestResponsive().ifPresent(sources::add);
         Member root = parts.place.root();
         if (root != null && !parts.search.hasAsked(root.id())) {
             sources.add(root.id());
@@ -68,6 +69,13 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
             sources.add(contacts.remove(context.random.nextInt(contacts.size())));
         }
         return new ArrayList<>(sources);
+    }
+
+    /** The oldest contact that has responded in this search. After a partition, it is the one that founds the tree on this side. */
+    private Optional<NodeId> oldestResponsive() {
+        return parts.rootDuty.contacts().stream()
+                .filter(contact -> parts.search.hasAsked(contact) && !parts.search.isSilent(contact))
+                .findFirst();
     }
 
     /** Besides the promising ones: some by chance, and the nearest ancestor not known, else nothing new would ever be found. */
@@ -102,6 +110,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         List<NodeId> contacts = parts.rootDuty.contacts();
         int wanted = Math.min(contacts.size(), context.settings.probeWidth() / 2);
         contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(wanted).forEach(sources::add);
+        oldestResponsive().ifPresent(sources::add);
         for (int i = 0; i < wanted; i++) {
             sources.add(contacts.get(context.random.nextInt(contacts.size())));
         }
