@@ -272,7 +272,7 @@ class FileScenarioTest {
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());
-        long changed = CHUNKS - unchanged.cardinality();
+        long changed = (long) CHUNKS - unchanged.cardinality();
         assertThat(receivers(group))
                 .as(SimGroups.rerun(group.simulation()))
                 .map(node -> node.transfers().transfer(id).orElseThrow().core().stats())

@@ -31,6 +31,7 @@ final class LinkReasonText {
             case "NO_RESERVATION" -> "rejected (reservation expired)";
             case "UNKNOWN_TRANSFER" -> "rejected (unknown or finished transfer)";
             case "NO_SLOT" -> "rejected (no free slot)";
+            case "BUSY" -> "rejected (node busy)";
             case "STOPPING" -> "rejected (node stopping)";
             case "CONNECTION_REFUSED" -> "failed (connection refused)";
             case "CONNECTION_LOST" -> "lost (connection reset)";
