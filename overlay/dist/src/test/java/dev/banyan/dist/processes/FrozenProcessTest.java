@@ -40,10 +40,9 @@ class FrozenProcessTest {
     /** Freezes an interior node in mid-transfer; returns it when it has thawed and has the file. */
     private static NodeProcess freeze(String fileName, Duration time) throws Exception {
         NodeProcess root = fleet.root();
-        Interior frozen = fleet.interior(root);
         Path file = fleet.randomFile(fileName, FILE_BYTES);
         String sending = root.sendSlowly(file);
-        ProcessFleet.awaitPart(frozen.node(), file, 0.02);
+        Interior frozen = fleet.interiorReceiving(root, file, 0.02);
         Instant frozenAt = Instant.now();
         frozen.node().signal("STOP");
         root.hurry(sending);

@@ -61,10 +61,9 @@ class NodeProcessesTest {
     @Test
     void aKilledNodeCostsNobodyTheFileAndGoesOnWhereItWasWhenItIsBack() throws Exception {
         NodeProcess root = fleet.root();
-        Interior victim = fleet.interior(root);
         Path file = fleet.randomFile("killed.bin", FILE_BYTES);
         String sending = root.sendSlowly(file);
-        ProcessFleet.awaitPart(victim.node(), file, 0.1);
+        Interior victim = fleet.interiorReceiving(root, file, 0.1);
 
         Instant killedAt = Instant.now();
         victim.node().kill();
@@ -178,10 +177,9 @@ class NodeProcessesTest {
     /** Freezes a node in mid-transfer until all others have the file. @return the longest time that a child of it took to move away */
     private static Duration freeze(String fileName) throws Exception {
         NodeProcess root = fleet.root();
-        Interior frozen = fleet.interior(root);
         Path file = fleet.randomFile(fileName, FILE_BYTES + 1);
         String sending = root.sendSlowly(file);
-        ProcessFleet.awaitPart(frozen.node(), file, 0.1);
+        Interior frozen = fleet.interiorReceiving(root, file, 0.1);
 
         Instant frozenAt = Instant.now();
         frozen.node().signal("STOP");

@@ -141,6 +141,16 @@ final class ProcessFleet implements AutoCloseable {
         return await("an interior node").until(() -> findInterior(seenFrom.get("/v1/tree")), Objects::nonNull);
     }
 
+    /** An interior node that has that part of a file. It is chosen once all receive the file, because until then they may change parents. */
+    Interior interiorReceiving(NodeProcess source, Path file, double part) {
+        for (NodeProcess node : without(source)) {
+            node.awaitTransfer("the start of " + file.getFileName(), file, transfer -> verifiedPart(transfer) > 0);
+        }
+        Interior interior = interior(source);
+        awaitPart(interior.node(), file, part);
+        return interior;
+    }
+
     private @Nullable Interior findInterior(JsonNode tree) {
         for (JsonNode node : tree.path("nodes")) {
             List<NodeProcess> children = new ArrayList<>();
