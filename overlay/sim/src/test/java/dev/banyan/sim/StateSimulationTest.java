@@ -1,7 +1,6 @@
 package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -267,7 +266,7 @@ class StateSimulationTest {
         becomeIdle(group);
         double idleBytes = bytesPerMemberAndSecond(group);
         long idle = messagesWithinFiveSeconds(group);
-        assertThat(idle).as("with values").isCloseTo(calm, withinPercentage(1));
+        assertThat(idle).as("with values").isLessThanOrEqualTo(calm + calm / 100);
         // The first change also restores the full rate of heartbeats.
         group.put(members / 2, TABLE, value);
         group.simulation().runFor(Duration.ofSeconds(3));

@@ -20,6 +20,7 @@ final class AttachParts {
     final CandidateTable table;
     final Prospects prospects;
     final Takeover takeover;
+    final ParentChoice choice;
     final Probes probes;
     final FailoverDuty failover;
     final RootDuty rootDuty;
@@ -53,7 +54,7 @@ final class AttachParts {
         idle = new IdleMode(context, place, rootDuty);
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));
-        ParentChoice choice = new ParentChoice(context, table, cost, takeover);
+        choice = new ParentChoice(context, table, cost, takeover);
         Reasons reasons = new Reasons(self.id(), table, cost);
         search = new ParentSearch(context, place, table, choice, reasons, probes, new SearchSurroundings(this));
         departure = new Departure(this);

@@ -85,7 +85,10 @@ final class Improvement {
             schedule();
             return;
         }
-        fruitless++;
+        // Outbound-only members even out by chance, over several looks, so these continue at their rate even in an idle
+        // tree.
+        boolean balancing = parts.choice.takeImbalance();
+        fruitless += balancing ? 0 : 1;
         parts.reports.tellCoordinate();
         schedule();
         if (held || parts.departure.isLeaving()) {
@@ -97,7 +100,7 @@ final class Improvement {
         }
         long bound = parts.place.costNanos(parts.cost, parts.roster.size() + 1)
                 - parts.margin.nanos(parts.place.delayNanos());
-        if (parts.place.isIdle() && promised == null && !isWorthALookWhileIdle(bound)) {
+        if (parts.place.isIdle() && promised == null && !balancing && !isWorthALookWhileIdle(bound)) {
             return;
         }
         parts.search.begin(Goal.better(bound), List.of());

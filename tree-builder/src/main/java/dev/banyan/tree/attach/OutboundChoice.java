@@ -29,13 +29,19 @@ final class OutboundChoice {
     private final AttachContext context;
     private final CandidateTable table;
     private final ParentCost cost;
-    private final Place place;
+    private boolean imbalanceSeen;
 
-    OutboundChoice(AttachContext context, CandidateTable table, ParentCost cost, Place place) {
+    OutboundChoice(AttachContext context, CandidateTable table, ParentCost cost) {
         this.context = context;
         this.table = table;
         this.cost = cost;
-        this.place = place;
+    }
+
+    /** Returns whether a comparison since the last call found a near parent with many more free slots. */
+    boolean takeImbalance() {
+        boolean seen = imbalanceSeen;
+        imbalanceSeen = false;
+        return seen;
     }
 
     /**
@@ -43,7 +49,8 @@ final class OutboundChoice {
      *
      * @param redirected the full members that have named their children in this round
      */
-    Optional<Choice> best(Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected) {
+    Optional<Choice> best(
+            Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected, Place place) {
         List<Option> open = new ArrayList<>();
         List<NodeId> full = new ArrayList<>();
         for (NodeId node : answered) {
@@ -59,7 +66,7 @@ final class OutboundChoice {
             }
         }
         if (goal.urgency() == Urgency.MOVE) {
-            return move(open, answered).map(option -> new Choice(option.node()));
+            return move(open, answered, place).map(option -> new Choice(option.node()));
         }
         if (open.isEmpty()) {
             // Rounds are bounded, so each takes another random way down the tree.
@@ -75,7 +82,7 @@ final class OutboundChoice {
      * Leaves a parent that is far, or much fuller than a near one. The probability is chosen so that the two are about even if all
      * children of the parent decide at once; if all of them moved, the imbalance would only change sides.
      */
-    private Optional<Option> move(List<Option> open, Collection<NodeId> answered) {
+    private Optional<Option> move(List<Option> open, Collection<NodeId> answered, Place place) {
         long ownNanos = place.costNanos(cost, 1);
         long leastNanos = Math.min(ownNanos, leastKnownNanos());
         Optional<Option> drawn = draw(open, leastNanos);
@@ -87,7 +94,11 @@ final class OutboundChoice {
         if (drawn.isEmpty() || known == null || known.position == null) {
             return Optional.empty();
         }
-        int imbalance = drawn.get().freeSlots() - known.position.freeSlots();
+        int ownFreeSlots = known.position.freeSlots();
+        imbalanceSeen = open.stream()
+                .anyMatch(option ->
+                        isNear(option.costNanos(), leastNanos) && option.freeSlots() - ownFreeSlots >= IMBALANCE_MIN);
+        int imbalance = drawn.get().freeSlots() - ownFreeSlots;
         long budget = Math.max(imbalance, context.settings.outboundSlots());
         return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * budget) < imbalance ? drawn : Optional.empty();
     }

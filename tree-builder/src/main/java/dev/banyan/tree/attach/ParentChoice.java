@@ -32,12 +32,19 @@ final class ParentChoice {
     private final CandidateTable table;
     private final ParentCost cost;
     private final Takeover takeover;
+    private final OutboundChoice outbound;
 
     ParentChoice(AttachContext context, CandidateTable table, ParentCost cost, Takeover takeover) {
         this.context = context;
         this.table = table;
         this.cost = cost;
         this.takeover = takeover;
+        this.outbound = new OutboundChoice(context, table, cost);
+    }
+
+    /** See {@link OutboundChoice#takeImbalance}. */
+    boolean takeImbalance() {
+        return outbound.takeImbalance();
     }
 
     Optional<Choice> best(
@@ -50,7 +57,7 @@ final class ParentChoice {
             int freeSlots,
             Place place) {
         if (!context.id().isDialable()) {
-            return new OutboundChoice(context, table, cost, place).best(goal, answered, isUsable, redirects.keySet());
+            return outbound.best(goal, answered, isUsable, redirects.keySet(), place);
         }
         CandidateTable.@Nullable Known open = null;
         CandidateTable.@Nullable Known full = null;

@@ -113,7 +113,6 @@ final class PlaceChanges {
         Optional<NodeId> oldRoot = Optional.ofNullable(place.root()).map(Member::id);
         NodeId old = leaveParent("moved to " + found.node());
         place.follow(found.node(), found.dataAddress(), found.rttNanos(), found.position());
-        parts.claims.withdraw();
         parts.rootDuty.stop();
         parts.idle.placeChanged(isOptimisation(found.goal().cause()));
         parts.reports.beginAnew();

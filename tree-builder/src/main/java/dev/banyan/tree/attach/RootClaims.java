@@ -19,6 +19,10 @@ final class RootClaims {
     private final Place place;
     private long decisionNanos = Long.MAX_VALUE;
     private boolean decisionPostponed;
+    /** The root that the pending decision is about, and its last heartbeat when it was probed. */
+    private @Nullable Member askedRoot;
+
+    private long askedAtHeartbeat;
     /** The last root whose process seems to have ended. Members that have not heard of that yet still name it. */
     private @Nullable NodeId deadRoot;
 
@@ -58,6 +62,8 @@ final class RootClaims {
         Member root = place.root();
         if (root != null && decisionNanos == Long.MAX_VALUE) {
             decisionNanos = context.now() + context.patient(context.settings.probeTimeout());
+            askedRoot = root;
+            askedAtHeartbeat = place.beaconNumber();
             context.send(root.id(), new AttachMessage.ProbeRequest(0));
         }
     }
@@ -83,10 +89,16 @@ final class RootClaims {
             decisionNanos = context.now() + Math.min(lateNanos, context.patient(context.settings.probeTimeout()));
         } else if (context.now() >= decisionNanos) {
             withdraw();
-            if (place.isSuccessor()) {
+            if (place.isSuccessor() && isRootStillSilent()) {
                 inherit(Cause.BEACON_LOST);
             }
         }
+    }
+
+    /** A new parent does not show that the root is alive; only a newer heartbeat through that parent does. */
+    private boolean isRootStillSilent() {
+        Member root = place.root();
+        return root != null && root.equals(askedRoot) && place.beaconNumber() <= askedAtHeartbeat;
     }
 
     void abdicated(NodeId from) {
