@@ -4,9 +4,11 @@ import dev.banyan.tree.attach.AttachMessage.RootHeartbeat;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.attach.RootHeartbeatStream;
 import dev.banyan.tree.protocol.Input;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.Simulation;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -24,10 +26,13 @@ final class RootHeartbeatWave implements SimTree.Beacons {
 
     private static final int COUNTED_BYTES = SimWire.FRAME_BYTES + COUNTED.wireBytes();
 
+    /** Beacons are numbered per root, so a stream must not outlive its sender's root, or reach a node that follows another. */
+    private record Source(RootHeartbeatStream stream, Optional<NodeId> root) {}
+
     private final SimGroup group;
     private final long timeoutNanos;
     /** By who sends them: the root, and whoever gets beacons as messages. */
-    private final TreeMap<NodeId, RootHeartbeatStream> streams = new TreeMap<>();
+    private final TreeMap<NodeId, Source> streams = new TreeMap<>();
     /** Nodes that hear a stream and have something to tell a child with its next beacon, by index. */
     private final TreeSet<Integer> waiting = new TreeSet<>();
     /** Nodes to whom the beacon at hand was news, by index: none passes a beacon on twice, so a cycle of parents ends it. */
@@ -38,6 +43,8 @@ final class RootHeartbeatWave implements SimTree.Beacons {
 
     /** The rate of the sender of the current beacon. */
     private double perSecond;
+    /** The root that has sent the current beacon. */
+    private Optional<NodeId> root = Optional.empty();
 
     RootHeartbeatWave(SimGroup group, AttachSettings settings) {
         this.group = group;
@@ -51,14 +58,24 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         simulation.at(simulation.nowNanos(), "beacon of " + from, () -> arrive(from, child, beacon));
     }
 
+    private static Optional<NodeId> rootOf(SimNode node) {
+        return node.attachment().root().map(Member::id);
+    }
+
     private void arrive(NodeId from, NodeId child, RootHeartbeat beacon) {
         SimNode sender = group.node(from).orElse(null);
         if (sender == null) {
             return;
         }
-        RootHeartbeatStream stream = streams.computeIfAbsent(from, f -> new RootHeartbeatStream());
+        root = rootOf(sender);
+        Source source = streams.get(from);
+        if (source == null || !source.root().equals(root)) {
+            source = new Source(new RootHeartbeatStream(), root);
+            streams.put(from, source);
+        }
+        RootHeartbeatStream stream = source.stream();
         if (stream.sent(beacon.number(), group.simulation().nowNanos())) {
-            watch(from, stream, sender.attachment().heartbeatSlackNanos());
+            watch(from, source, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
         perSecond = SECOND_NANOS / sender.attachment().heartbeatIntervalNanos();
@@ -67,11 +84,12 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     }
 
     /** Ends the stream in time if this was its last beacon: those that hear it have to notice. */
-    private void watch(NodeId from, RootHeartbeatStream stream, long slackNanos) {
+    private void watch(NodeId from, Source source, long slackNanos) {
+        RootHeartbeatStream stream = source.stream();
         long sentNanos = stream.atNanos();
         group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {
             if (stream.atNanos() == sentNanos) {
-                streams.remove(from, stream);
+                streams.remove(from, source);
                 group.alive().stream()
                         .filter(node -> node.attachment().stream() == stream)
                         .forEach(this::leave);
@@ -108,7 +126,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
      */
     private boolean tell(SimNode from, NodeId to, int index, RootHeartbeatStream stream) {
         SimNode node = group.nodeAt(index);
-        if (node == null || !node.id().equals(to)) {
+        if (node == null || !node.id().equals(to) || !rootOf(node).equals(root)) {
             return false;
         }
         if (node.attachment().missesBeacon()) {

@@ -106,7 +106,7 @@ final class ParentChoice {
     }
 
     /**
-     * Picks the one child of a full member that a starved node asks next, without probing: one with a free slot, or else one with a small
+     * Picks the one child of a full member that a starved or long search asks next, without probing: one with a free slot, or else one with a small
      * subtree. The choice is random, so that nodes which search at the same time spread out.
      */
     Optional<NodeId> descend(List<ChildHint> children, Predicate<NodeId> isUsable) {

@@ -91,6 +91,10 @@ final class ParentSearch {
 
     private static final int MAX_ROUND_SHIFT = 3;
     private static final long BLOCK_FACTOR = 5;
+    /** After so many redirects in one round, a search stops probing all children, because it would visit the whole tree. */
+    private static final int BROAD_REDIRECTS_MAX = 32;
+    /** The consecutive unanswered probes after which a node that has responded in this search counts as silent. */
+    private static final int UNANSWERED_MAX = 4;
 
     private final AttachContext context;
     private final Place place;
@@ -121,7 +125,9 @@ final class ParentSearch {
     private final LinkedHashSet<NodeId> toProbe = new LinkedHashSet<>();
     private final LinkedHashSet<NodeId> answered = new LinkedHashSet<>();
     private final Requests requests = new Requests();
-    private final LinkedHashMap<NodeId, Boolean> asked = new LinkedHashMap<>();
+    /** The probed nodes, with the probes since their last response; {@link #UNANSWERED_MAX} without any response. */
+    private final LinkedHashMap<NodeId, Integer> asked = new LinkedHashMap<>();
+
     private final Blocklist blocked;
     /** Children whose places were asked for in this round: once is enough. */
     private final LinkedHashSet<NodeId> places = new LinkedHashSet<>();
@@ -245,9 +251,9 @@ final class ParentSearch {
         probes.clear();
     }
 
-    /** Whether the node was asked in this search and has been silent. */
+    /** Whether the node was asked in this search and has never responded, or has stopped responding. */
     boolean isSilent(NodeId node) {
-        return Boolean.FALSE.equals(asked.get(node));
+        return asked.getOrDefault(node, 0) == UNANSWERED_MAX;
     }
 
     /** Whether the node was asked in this search at all. */
@@ -257,7 +263,7 @@ final class ParentSearch {
 
     void onProbed(NodeId node) {
         answered.add(node);
-        asked.put(node, true);
+        asked.put(node, 0);
         Goal g = goal;
         CandidateTable.Known known = table.get(node);
         if (g == null || known == null) {
@@ -333,8 +339,9 @@ final class ParentSearch {
         if (goal.urgency() == Urgency.MOVE) {
             table.fruitless(from, (long) (context.settings.lookRevisit() * surroundings.lookNanos()));
         }
-        boolean descends = context.starved && context.id().isDialable() && goal.urgency() != Urgency.MOVE;
-        if (descends && !goal.onlyAdvised() && redirects.size() < context.settings.lookLimit()) {
+        int descended = redirects.size() - (context.starved ? 0 : BROAD_REDIRECTS_MAX);
+        boolean descends = descended > 0 && context.id().isDialable() && goal.urgency() != Urgency.MOVE;
+        if (descends && !goal.onlyAdvised() && descended < context.settings.lookLimit()) {
             choice.descend(hints, this::isUsable).ifPresent(preferred::add);
         }
         for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
@@ -547,7 +554,7 @@ final class ParentSearch {
             nodes.remove();
             if (isUsable(node) || isComparedParent(node)) {
                 probes.send(node);
-                asked.putIfAbsent(node, false);
+                asked.merge(node, UNANSWERED_MAX, (before, most) -> Math.min(before + 1, most));
                 free--;
             }
         }

@@ -158,9 +158,10 @@ final class PeerMessages implements AttachMessage.Visitor {
     public void adrift(AttachMessage.Adrift message) {
         if (parts.place.hasParent(from) && message.searchingNanos() >= 0) {
             parts.place.adrift(message.searchingNanos());
-            parts.rootDuty.passOn(message);
             Member root = parts.place.root();
-            if (root != null && root.id().equals(message.lost())) {
+            boolean rootLost = root != null && root.id().equals(message.lost());
+            parts.changes.forwardAdrift(message, rootLost);
+            if (rootLost) {
                 parts.claims.rootLost(message.gone());
             }
         }

@@ -22,6 +22,7 @@ final class PlaceChanges {
     private @Nullable NodeId lostParent;
     private boolean lostIsGone;
     private long nextAdriftNanos;
+    private long nextForwardNanos = Long.MIN_VALUE;
 
     PlaceChanges(AttachParts parts) {
         this.parts = parts;
@@ -66,6 +67,17 @@ final class PlaceChanges {
         if (lost != null && isAdrift() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
             parts.rootDuty.passOn(new AttachMessage.Adrift(lost, lostIsGone, parts.search.searchingNanos()));
+        }
+    }
+
+    /**
+     * Passes an ancestor's {@link AttachMessage.Adrift} on, at most twice per heartbeat interval. Without the limit, a member would get one
+     * from each searching ancestor. The loss of the root is always passed on, because its successor acts on it.
+     */
+    void forwardAdrift(AttachMessage.Adrift message, boolean rootLost) {
+        if (rootLost || (!isAdrift() && context.now() >= nextForwardNanos)) {
+            nextForwardNanos = context.now() + context.settings.beaconInterval().toNanos() / 2;
+            parts.rootDuty.passOn(message);
         }
     }
 

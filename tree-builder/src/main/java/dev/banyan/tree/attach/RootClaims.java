@@ -25,6 +25,10 @@ final class RootClaims {
     private long askedAtHeartbeat;
     /** The last root whose process seems to have ended. Members that have not heard of that yet still name it. */
     private @Nullable NodeId deadRoot;
+    /** The better root that this node last reported to its own, and when it may report that one or a worse one again. */
+    private @Nullable Member reportedRoot;
+
+    private long nextReportNanos;
 
     RootClaims(AttachParts parts) {
         this.parts = parts;
@@ -125,8 +129,19 @@ final class RootClaims {
         } else {
             Member mine = place.root();
             if (place.isAttached() && mine != null && root.rank().isBetterThan(mine.rank())) {
-                context.send(mine.id(), new AttachMessage.RootReply(root));
+                report(root, mine.id());
             }
+        }
+    }
+
+    /** Rate-limited: former roots forward these reports, and while many trees merge they would circulate among them. */
+    private void report(Member better, NodeId ownRoot) {
+        if (reportedRoot == null
+                || better.rank().isBetterThan(reportedRoot.rank())
+                || context.now() >= nextReportNanos) {
+            reportedRoot = better;
+            nextReportNanos = context.now() + context.settings.probeTimeout().toNanos();
+            context.send(ownRoot, new AttachMessage.RootReply(better));
         }
     }
 

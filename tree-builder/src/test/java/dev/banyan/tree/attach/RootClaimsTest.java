@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
@@ -173,5 +174,27 @@ class RootClaimsTest {
         Stand stand = Stand.joining(4);
         stand.pass(3 * stand.settings.claimAfter().toMillis());
         assertThat(isRoot(stand)).isTrue();
+    }
+
+    @Test
+    void anOlderMemberThatRespondedOnceAndThenFellSilentDoesNotPreventANewTree() {
+        Stand stand = Stand.joining(4);
+        Position detached = new Position(Optional.empty(), false, 0, 3, 4, Stand.origin());
+        stand.receive("old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), detached));
+        stand.pass(5 * stand.settings.claimAfter().toMillis());
+        assertThat(isRoot(stand)).isTrue();
+    }
+
+    @Test
+    void aMemberReportsABetterRootToItsOwnOnceHoweverOftenItHearsOfIt() {
+        Stand stand = Stand.attached(4);
+        NodeId oldest = id("oldest");
+        Member better = new Member(oldest, new Rank(1, 0, oldest), 4, "oldest:1");
+        for (int i = 0; i < 10; i++) {
+            stand.receive("peer" + i, new AttachMessage.RootReply(better));
+        }
+        assertThat(stand.effects)
+                .filteredOn(e -> e instanceof Effect.Send send && send.message() instanceof AttachMessage.RootReply)
+                .hasSize(1);
     }
 }
