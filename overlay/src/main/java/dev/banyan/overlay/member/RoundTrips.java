@@ -1,6 +1,5 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
@@ -12,11 +11,13 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -27,6 +28,8 @@ import java.util.function.Supplier;
 final class RoundTrips {
     private static final String TOPIC = QueryService.RESERVED + "coordinate";
     private static final Duration AT_MOST = Duration.ofSeconds(1);
+    /** The query's own timer runs late on a starved node. After this much real time, only the measured times are returned. */
+    private static final Duration REAL_TIME_MAX = Duration.ofMillis(1500);
 
     private final Questions<String, Coordinate> coordinates;
     private final Supplier<GroupContext> group;
@@ -45,7 +48,14 @@ final class RoundTrips {
      */
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
-            return coordinates.ask("", AT_MOST).thenCompose(answers -> askTree(tree -> to(members, answers, tree)));
+            // Asked first, so that it does not queue behind the responses.
+            CompletableFuture<SortedMap<String, RoundTrip>> measured = askTree(tree -> to(members, Map.of(), tree));
+            CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
+                    .ask("", AT_MOST)
+                    .thenCompose(answers -> askTree(tree -> to(members, answers.byMember(), tree)))
+                    .toCompletableFuture();
+            return measured.thenCompose(
+                    known -> all.completeOnTimeout(known, REAL_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS));
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
@@ -57,11 +67,11 @@ final class RoundTrips {
     }
 
     private static SortedMap<String, RoundTrip> to(
-            List<NodeId> members, GatheredAnswers<Coordinate> answers, Attachment tree) {
+            List<NodeId> members, Map<String, Coordinate> coordinates, Attachment tree) {
         SortedMap<String, RoundTrip> all = new TreeMap<>();
         for (NodeId member : members) {
             OptionalLong measured = tree.measuredRttNanos(member);
-            Coordinate theirs = answers.byMember().get(member.name());
+            Coordinate theirs = coordinates.get(member.name());
             OptionalLong nanos = measured.isPresent() || theirs == null ? measured : tree.predictedRttNanos(theirs);
             nanos.ifPresent(time -> all.put(member.name(), new RoundTrip(Duration.ofNanos(time), measured.isEmpty())));
         }

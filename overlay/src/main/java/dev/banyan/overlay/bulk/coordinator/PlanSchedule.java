@@ -21,6 +21,9 @@ final class PlanSchedule {
     /** Every member receives every plan in full, so the interval grows by its configured length for this many members. */
     private static final int MEMBERS_PER_INTERVAL = 100;
 
+    /** Decoding plans is a large part of the load on starved members, and their moves would cause further plans. */
+    private static final int STARVED_INTERVALS = 6;
+
     private final StripePlanner planner;
     private final long leastIntervalNanos;
     private long intervalNanos;
@@ -69,9 +72,17 @@ final class PlanSchedule {
      * Begins to look; {@link #made} is its end.
      *
      * @param limited whether what each member sends of the file is bounded
+     * @param starved whether this node is short of CPU time, which extends the time until the next plan
      */
-    PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean limited, long nowNanos) {
-        intervalNanos = leastIntervalNanos * Math.max(1, roster.size() / MEMBERS_PER_INTERVAL);
+    PlanJob begin(
+            SortedMap<NodeId, RosterMember> roster,
+            StripePlan.Version version,
+            boolean limited,
+            boolean starved,
+            long nowNanos) {
+        intervalNanos = leastIntervalNanos
+                * Math.max(1, roster.size() / MEMBERS_PER_INTERVAL)
+                * (starved ? STARVED_INTERVALS : 1);
         planner.limited(limited);
         planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;

@@ -40,7 +40,7 @@ final class Planning {
     }
 
     /** Tells neighbours what they lack of the plan. At the root: looks whether another one is needed if that is due. */
-    void update(TransferRecord transfer, long nowNanos) {
+    void update(TransferRecord transfer, boolean starved, long nowNanos) {
         tellParts(transfer);
         if (!transfer.header.isPlanned() || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
@@ -52,7 +52,7 @@ final class Planning {
         StripePlan known = transfer.plan;
         long epoch = known == null ? 1 : known.version().epoch() + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
-        PlanJob job = transfer.schedule.begin(members, version, transfer.limit.bitsPerSecond() > 0, nowNanos);
+        PlanJob job = transfer.schedule.begin(members, version, transfer.limit.bitsPerSecond() > 0, starved, nowNanos);
         effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));
     }
 

@@ -55,6 +55,7 @@ public final class TransferCoordinator {
     private final FetchLeases leases;
     private final NeighbourMessages messages;
     private long nowNanos;
+    private boolean starved;
 
     /** @param self this node as the group knows it */
     public TransferCoordinator(Member self, CoordinatorSettings settings) {
@@ -176,7 +177,8 @@ public final class TransferCoordinator {
     /** What this node received and sent of a transfer; what {@link TransferEffect.Measured} says. */
     public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
         TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
+        // The rates of a starved node measure its CPU, not its links, and each report may cause a new plan.
+        if (transfer != null && !starved) {
             access.measured(transfer, rate, nowNanos);
         }
         return update(nowNanos);
@@ -190,6 +192,11 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
         access.limited(bitsPerSecond, nowNanos);
         return update(nowNanos);
+    }
+
+    /** Sets whether this node is short of CPU time. A starved node reports no rates and, as the root, replaces plans less often. */
+    public void starved(boolean nowStarved) {
+        starved = nowStarved;
     }
 
     /** Who belongs to the group, wherever in the tree they are, this node included; nobody else does before the first call. */
@@ -379,7 +386,7 @@ public final class TransferCoordinator {
         }
         transfer.announceChange();
         transfer.announceAgain(nowNanos);
-        planning.update(transfer, nowNanos);
+        planning.update(transfer, starved, nowNanos);
         transfer.dial(
                 nowNanos,
                 (peer, address) ->

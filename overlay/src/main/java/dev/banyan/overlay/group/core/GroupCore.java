@@ -266,6 +266,7 @@ public final class GroupCore {
     public void starved(long now, boolean starved) {
         begin(now);
         values().starved(starved);
+        directory.starved(starved);
         tellTree(new Input.Starved(starved));
         finish();
     }

@@ -117,6 +117,22 @@ class PlanningTest extends OneDirectory {
     }
 
     @Test
+    void aStarvedRootReplacesItsPlanLessOften() {
+        directory.starved(true);
+        neighbourUp(CHILD, LinkRole.CHILD);
+        membersAttached(children(CHILD, FAR));
+        send(OWN_STRIPED);
+        membersAttached(children(SOURCE));
+        long interval = Fixtures.directorySettings().planInterval().toNanos();
+        nowNanos = 5 * interval;
+        tick();
+        assertThat(plansTo(CHILD)).isEmpty();
+        nowNanos = 6 * interval;
+        tick();
+        assertThat(plansTo(CHILD)).hasSize(1);
+    }
+
+    @Test
     void dialsTheParentsThatThePlanNamesBesidesItsTreeNeighbours() {
         announced().from(PARENT, fourSeats(1));
         assertThat(effects(CoordinatorEffect.Planned.class))
