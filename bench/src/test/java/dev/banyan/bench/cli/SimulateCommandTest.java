@@ -119,8 +119,10 @@ class SimulateCommandTest {
 
     @Test
     void naradaShowsItsMeshInsteadOfClusters() throws Exception {
-        JsonNode json =
-                figures("--protocol", "narada", "--topology", "transit-stub", "--routers", "400", "--members", "24");
+        // After one minute the mesh still changes, and some routes are in transition.
+        String options = "--protocol narada --topology transit-stub --routers 400 --members 24 --duration 120s --json";
+        JsonNode json = new ObjectMapper()
+                .readTree(run(("simulate " + options).split(" ")).out());
 
         assertThat(json.get("protocol").textValue()).isEqualTo("narada");
         assertThat(json.get("joined").intValue()).isEqualTo(24);
