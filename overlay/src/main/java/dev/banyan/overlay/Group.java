@@ -43,6 +43,25 @@ public interface Group {
     }
 
     /**
+     * Returns the sites of the members, by member name: the value of the label that {@code banyan.site-label} names, a name such as
+     * {@code near-web-1} for a site that was inferred from round-trip times, or an empty string. Omits a member until its site is known.
+     */
+    default SortedMap<String, String> sites() {
+        throw new UnsupportedOperationException("Group.sites is not implemented");
+    }
+
+    /**
+     * Asks all members from whom they have received the content of a transfer. Works on any member, during and after the transfer. The stage
+     * completes when all have responded, or after 2 to 8 s, depending on the size of the group.
+     *
+     * @param transferId as in {@link Transfer#id}; a transfer that no member knows has no links
+     * @throws OverlayException if the ID is malformed, or this node has left the group
+     */
+    default CompletionStage<TransferTraffic> traffic(String transferId) {
+        throw new UnsupportedOperationException("Group.traffic is not implemented");
+    }
+
+    /**
      * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
      * are omitted. This queries all members for their network coordinates.
      *

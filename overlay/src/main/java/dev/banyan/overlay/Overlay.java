@@ -53,6 +53,22 @@ public interface Overlay extends AutoCloseable {
      */
     void limits(NodeLimits limits);
 
+    /** Returns the rate at which this node may send transfers to other sites, in bits per second; 0 for no limit. */
+    default long crossSiteLimit() {
+        throw new UnsupportedOperationException("Overlay.crossSiteLimit is not implemented");
+    }
+
+    /**
+     * Limits the total rate at which this node sends transfers to other sites, also for running transfers. The change lasts until the node stops.
+     * The {@link #limits()} apply as well.
+     *
+     * @param bitsPerSecond 0 for no limit; the initial value is {@code banyan.bulk.cross-site-limit}
+     * @throws IllegalArgumentException if the rate is negative or above 1 Tbit/s
+     */
+    default void crossSiteLimit(long bitsPerSecond) {
+        throw new UnsupportedOperationException("Overlay.crossSiteLimit is not implemented");
+    }
+
     /**
      * Returns the node's current metrics, with the same names and meanings as in {@code GET /metrics} of a standalone
      * node. Metrics of a group have the label {@code group}. {@link OverlayMetrics} exports them to Micrometer.

@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
         footer = {
             "sudo banyan bench distribute",
             "sudo banyan bench distribute --members 16 --rate 200mbit --kill 2",
+            "sudo banyan bench distribute --members 23 --sites 3 --rate 50mbit --size 64MiB",
             "# Compare edge nodes with core nodes",
             "sudo banyan bench distribute --contestants banyan,edge"
         })
@@ -74,6 +75,15 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             description = "Limit a quarter of the recipients to a quarter of the rate, and report fast and slow"
                     + " recipients separately.")
     private boolean slowQuarter;
+
+    @Option(
+            names = "--sites",
+            paramLabel = "N",
+            defaultValue = "1",
+            description =
+                    "Spread the hosts over N labelled sites, and count the copies that cross between them. --rate and --delay then"
+                            + " apply to each site's link (default: ${DEFAULT-VALUE}).")
+    private int sites;
 
     @Option(
             names = "--delay",
@@ -131,7 +141,8 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
                 delay,
                 sizeBytes,
                 runs,
-                warmUpsMax);
+                warmUpsMax,
+                sites);
     }
 
     @Override
@@ -168,6 +179,8 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         List<String> lines =
                 new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
         all.forEach((name, figures) -> parts(name, figures).ifPresent(lines::add));
+        all.forEach((name, figures) -> Optional.ofNullable(figures.crossings())
+                .ifPresent(crossings -> lines.add(crossingsLine(name, crossings))));
         Optional.ofNullable(report.killed()).ifPresent(deaths -> lines.add(killedLine("banyan", deaths)));
         Optional.ofNullable(report.edgeKilled()).ifPresent(deaths -> lines.add(killedLine("edge", deaths)));
         Optional.ofNullable(report.edgeToCore())
@@ -177,6 +190,13 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
                 + Format.bytes(report.fileBytes()) + " to " + report.members() + " recipients at "
                 + new BitRate(report.rateBitsPerSecond()) + " per second");
         return lines;
+    }
+
+    private static String crossingsLine(String name, DistributeReport.Crossings crossings) {
+        return name + ": " + Format.decimal(crossings.copies(), 2) + " copies crossed between sites (at most "
+                + Format.decimal(crossings.intoSiteMax(), 2) + " into one, "
+                + Format.decimal(crossings.backToSource(), 2)
+                + " back); the minimum is " + crossings.minimum() + ", unicast needs " + crossings.unicast();
     }
 
     private static String killedLine(String name, DistributeReport.Killed deaths) {

@@ -61,6 +61,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "banyan simulate --members 1000",
+            "# Count the copies of a file between 3 regions of 3 zones",
+            "banyan simulate --sites 3x3 --members 500",
             "# Compare the protocols at several sizes and plot the results",
             "banyan simulate --sweep 8..512 --html report.html"
         })
@@ -191,6 +193,14 @@ final class SimulateCommand implements Runnable {
     private SweepConverter.@Nullable Sweep sweep;
 
     @Option(
+            names = "--sites",
+            paramLabel = "N[xZONES]",
+            description =
+                    "Instead, place the members in N labelled sites of unequal sizes, or in N regions of so many zones, send a file, and"
+                            + " count the copies that cross between them.")
+    private @Nullable String sites;
+
+    @Option(
             names = "--csv",
             description = "Print the results as CSV, one line per run. Cannot be combined with --json.")
     private boolean csv;
@@ -222,6 +232,10 @@ final class SimulateCommand implements Runnable {
     @Override
     public void run() {
         requireSense();
+        if (sites != null) {
+            siteSimulation(sites).run(console, json);
+            return;
+        }
         Optional<Comparison> comparison = Optional.ofNullable(compare).map(this::comparison);
         List<SimulationRun> runs = new ArrayList<>();
         for (SimulationPlan plan : plans()) {
@@ -237,6 +251,20 @@ final class SimulateCommand implements Runnable {
         runs.stream().flatMap(run -> run.broken().stream()).findFirst().ifPresent(why -> {
             throw new CommandFailedException(why);
         });
+    }
+
+    private SiteSimulation siteSimulation(String layout) {
+        spec.commandLine().getParseResult().matchedOptions().stream()
+                .filter(option -> !option.inherited() && !SiteSimulation.OPTIONS.contains(option.longestName()))
+                .findFirst()
+                .ifPresent(option -> {
+                    throw wrongUsage("--sites and " + option.longestName() + " cannot be combined; omit one of them");
+                });
+        try {
+            return new SiteSimulation(layout, plans().get(0));
+        } catch (IllegalArgumentException e) {
+            throw wrongUsage(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private void requireSense() {

@@ -1,6 +1,7 @@
 package dev.banyan.bench.distribute;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Where the processes of a contestant run. Numbered from 0, the source. */
 interface BenchHosts {
@@ -12,6 +13,16 @@ interface BenchHosts {
 
     /** Bytes that the host has sent so far, with all headers; 0 where nobody counts. */
     long sentBytes(int host);
+
+    /** The host's site label; empty if there are no sites. */
+    default Optional<String> site(int host) {
+        return Optional.empty();
+    }
+
+    /** The bytes that have entered each site so far, with all headers, the source's site first; empty if there are no sites. */
+    default List<Long> enteredBytes() {
+        return List.of();
+    }
 
     /** All on this machine's loopback, which has no bounds of its own. */
     BenchHosts LOOPBACK = new BenchHosts() {

@@ -121,6 +121,7 @@ abstract class Crew {
         Path named = nextName(file);
         String name = String.valueOf(named.getFileName());
         long uplinkBefore = network.sentBytes(0);
+        List<Long> enteredBefore = network.enteredBytes();
         List<Reading> before = readings();
         long begin = send(named);
         List<Long> arrivals =
@@ -128,6 +129,7 @@ abstract class Crew {
                         .map(reading -> reading.details().path("atNanos").asLong())
                         .toList();
         long uplink = network.sentBytes(0) - uplinkBefore;
+        List<Long> entered = network.enteredBytes();
         List<Reading> after = readings();
         clear(file, named);
         return new DistributeTurn(
@@ -135,7 +137,10 @@ abstract class Crew {
                 (double) uplink / bytes,
                 cpuSeconds(before, after) / (bytes / 1e9 * receivers().size()),
                 after.get(1).cpuSecondsSince(before.get(1)) / (bytes / 1e9),
-                WarmUp.rested(before, after));
+                WarmUp.rested(before, after),
+                IntStream.range(0, entered.size())
+                        .mapToObj(site -> (double) (entered.get(site) - enteredBefore.get(site)) / bytes)
+                        .toList());
     }
 
     /** Checks and removes the copies. */

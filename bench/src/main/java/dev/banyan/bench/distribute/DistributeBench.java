@@ -33,12 +33,16 @@ public final class DistributeBench {
     public DistributeReport run() {
         Map<Contestant, List<DistributeTurn>> turns = new LinkedHashMap<>();
         Map<Contestant, List<KillTurn>> killTurns = new LinkedHashMap<>();
-        try (HostNetwork network = new HostNetwork(options.members() + 1, options::rateOf, options.delay());
+        try (HostNetwork network = new HostNetwork(
+                        options.sites() > 1 ? options.sites() : options.members() + 1,
+                        options::rateOf,
+                        options.delay());
                 PartFleet fleet = new PartFleet()) {
             Path file = fleet.scratch().resolve("file");
             RandomFile.write(file, options.sizeBytes());
             for (Contestant contestant : options.contestants()) {
-                Crew crew = crew(contestant, network, fleet);
+                Crew crew = crew(
+                        contestant, options.sites() > 1 ? new SiteHosts(network, options.sites()) : network, fleet);
                 turns.put(contestant, turns(contestant, crew, file));
                 if (crew instanceof GroupCrew group && options.killed() > 0) {
                     killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
@@ -49,7 +53,7 @@ public final class DistributeBench {
         return DistributeReport.of(options, turns, killTurns);
     }
 
-    private Crew crew(Contestant contestant, HostNetwork network, PartFleet fleet) {
+    private Crew crew(Contestant contestant, BenchHosts network, PartFleet fleet) {
         watcher.doing(
                 done(contestant), total(), contestant.label() + ": starting " + (options.members() + 1) + " processes");
         return Crew.of(contestant, options.members(), network, fleet);

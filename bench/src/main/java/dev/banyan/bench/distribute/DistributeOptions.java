@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * @param sizeBytes of the file, 1 to 2^40
  * @param runs measured of each contestant; 1 to 100
  * @param warmUpsMax most runs before them that do not count, until the compilers of all processes rest; 0 to 100
+ * @param sites 1 for none; otherwise the hosts are spread over so many sites, and the rate and the delay apply to the link of each site
  */
 public record DistributeOptions(
         List<Contestant> contestants,
@@ -28,7 +29,8 @@ public record DistributeOptions(
         Duration delay,
         long sizeBytes,
         int runs,
-        int warmUpsMax) {
+        int warmUpsMax,
+        int sites) {
     private static final int MEMBERS_MAX = 64;
     private static final int QUARTER = 4;
     static final int RUNS_MAX = 100;
@@ -44,6 +46,10 @@ public record DistributeOptions(
         Bounds.requireBetween("--runs", 1, RUNS_MAX, runs);
         Bounds.requireBetween("--warm-ups", 0, RUNS_MAX, warmUpsMax);
         Bounds.requireBetween("--kill", 0, members - 1, killed);
+        Bounds.requireBetween("--sites", 1, members + 1, sites);
+        if (sites > 1 && slowQuarter) {
+            throw new IllegalArgumentException("--sites and --slow-quarter cannot be combined; omit one of them");
+        }
         if (contestants.contains(Contestant.ARIA2) && !SwarmPart.isInstalled()) {
             throw new IllegalArgumentException(
                     "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
@@ -69,6 +75,11 @@ public record DistributeOptions(
     /** Receivers with a quarter of the rate: the last ones. */
     int slowMembers() {
         return slowQuarter ? members / QUARTER : 0;
+    }
+
+    /** The receivers outside the source's site. */
+    int remoteMembers() {
+        return members - members / sites;
     }
 
     /** Rate of a host; 0 is the source. */

@@ -55,6 +55,7 @@ public record DistributeReport(
      * @param secondsMax of the slowest run
      * @param fast of the receivers of full rate; null unless there are slow ones
      * @param slow of the others
+     * @param crossings null without sites
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(
@@ -67,7 +68,8 @@ public record DistributeReport(
             double secondsMax,
             int runs,
             @Nullable Part fast,
-            @Nullable Part slow) {
+            @Nullable Part slow,
+            @Nullable Crossings crossings) {
         static Figures of(List<DistributeTurn> turns, DistributeOptions options) {
             Summary last =
                     Summary.of(turns.stream().map(DistributeTurn::secondsOfLast).toList());
@@ -84,11 +86,33 @@ public record DistributeReport(
                     round(last.max()),
                     turns.size(),
                     slow == 0 ? null : Part.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
-                    slow == 0 ? null : Part.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()));
+                    slow == 0 ? null : Part.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
+                    options.sites() > 1 ? Crossings.of(middle.siteCopies(), options) : null);
         }
 
         private static double round(double figure) {
             return Summary.round(figure, DIGITS);
+        }
+    }
+
+    /**
+     * The copies of the file that crossed between sites, headers included.
+     *
+     * @param copies into all sites together
+     * @param intoSiteMax the most into one site other than the source's
+     * @param backToSource into the source's site
+     * @param minimum one for each other site
+     * @param unicast one for each receiver outside the source's site
+     */
+    public record Crossings(double copies, double intoSiteMax, double backToSource, int minimum, int unicast) {
+        static Crossings of(List<Double> bySite, DistributeOptions options) {
+            return new Crossings(
+                    Summary.round(
+                            bySite.stream().mapToDouble(Double::doubleValue).sum(), DIGITS),
+                    Summary.round(Collections.max(bySite.subList(1, bySite.size())), DIGITS),
+                    Summary.round(bySite.get(0), DIGITS),
+                    options.sites() - 1,
+                    options.remoteMembers());
         }
     }
 

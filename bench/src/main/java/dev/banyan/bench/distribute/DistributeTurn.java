@@ -12,13 +12,15 @@ import java.util.List;
  * @param cpuSecondsPerGigabyte of all processes, for each GB at each receiver
  * @param firstCpuSecondsPerGigabyte of the first receiver's process, for each GB that it received
  * @param rested whether their compilers took hardly any of that
+ * @param siteCopies the bytes that entered each site, headers included, over the file's; empty without sites
  */
 record DistributeTurn(
         List<Double> seconds,
         double sourceCopies,
         double cpuSecondsPerGigabyte,
         double firstCpuSecondsPerGigabyte,
-        boolean rested) {
+        boolean rested,
+        List<Double> siteCopies) {
     /** The last of the receivers from that one on, up to the other. */
     double secondsOfLast(int from, int to) {
         return Collections.max(seconds.subList(from, to));

@@ -106,6 +106,7 @@ final class GroupCrew extends Crew {
         settings.put(
                 "banyan.bulk.receive-directory",
                 host == 0 ? "" : directory(host).toString());
+        network.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
         if (contestant == Contestant.EDGE && host > 0) {
             settings.putAll(MemberPart.edgeSettings(source(), PATIENCE));
         }

@@ -161,7 +161,16 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     /** Bytes that the host has put on its cable so far, with all headers. */
     @Override
     public long sentBytes(int host) {
-        String printed = Shell.run("tc", "-n", hosts.get(host), "-s", "-j", "qdisc", "show", "dev", "eth0");
+        return queuedBytes(hosts.get(host), "eth0");
+    }
+
+    /** Bytes that the switch has put on the host's cable so far, with all headers. */
+    long receivedBytes(int host) {
+        return queuedBytes(hub, port(host));
+    }
+
+    private static long queuedBytes(String namespace, String device) {
+        String printed = Shell.run("tc", "-n", namespace, "-s", "-j", "qdisc", "show", "dev", device);
         try {
             for (JsonNode discipline : JsonMapper.builder().build().readTree(printed)) {
                 if (discipline.path("root").asBoolean()) {

@@ -118,6 +118,21 @@ class SimulateCommandTest {
     }
 
     @Test
+    void sitesReportCrossingsBesideTheMinimumAndUnicast() throws Exception {
+        var outcome = run("simulate", "--sites", "2x2", "--members", "30", "--json");
+        JsonNode json = new ObjectMapper().readTree(outcome.out());
+
+        assertThat(json.get("verified").intValue()).isEqualTo(29);
+        assertThat(json.get("minimum").intValue()).isEqualTo(3);
+        assertThat(json.get("crossings").doubleValue()).isBetween(3.0, 3.1);
+        assertThat(json.get("unicast").intValue()).isGreaterThan(10);
+        assertThat(json.get("sites")).hasSize(6);
+        assertWrongUsage("--sites and --csv cannot be combined", "--sites", "3", "--csv");
+        assertWrongUsage("such as 3x3, was 3x", "--sites", "3x");
+        assertWrongUsage("9 sites need at least as many members", "--sites", "3x3", "--members", "5");
+    }
+
+    @Test
     void naradaShowsItsMeshInsteadOfClusters() throws Exception {
         // After one minute the mesh still changes, and some routes are in transition.
         String options = "--protocol narada --topology transit-stub --routers 400 --members 24 --duration 120s --json";

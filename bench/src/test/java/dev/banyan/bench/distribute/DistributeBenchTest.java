@@ -45,7 +45,8 @@ class DistributeBenchTest {
                 Duration.ZERO,
                 BYTES,
                 1,
-                0);
+                0,
+                1);
         DistributeReport report = new DistributeBench(options, SILENT).run();
         assertThat(report.own()).isNull();
         DistributeReport.Figures star = report.peers().get("star");
@@ -66,7 +67,7 @@ class DistributeBenchTest {
     void bitTorrentPeersGetTheFileFromEachOther() {
         assumeTrue(SwarmPart.isInstalled(), "aria2c is on the PATH");
         DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.ARIA2), 3, new BitRate(100_000_000), 0, false, Duration.ZERO, 8 * BYTES, 1, 0);
+                List.of(Contestant.ARIA2), 3, new BitRate(100_000_000), 0, false, Duration.ZERO, 8 * BYTES, 1, 0, 1);
         DistributeReport.Figures aria2 =
                 new DistributeBench(options, SILENT).run().peers().get("aria2");
         assertThat(aria2).isNotNull();
@@ -79,7 +80,7 @@ class DistributeBenchTest {
     @Tag("long")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
         DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0);
+                List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0, 1);
         DistributeReport.Figures star =
                 new DistributeBench(options, SILENT).run().peers().get("star");
         assertThat(star).isNotNull();

@@ -14,7 +14,8 @@ class DistributeOptionsTest {
     private static final BitRate RATE = new BitRate(100_000_000);
 
     private static DistributeOptions of(int members, BitRate rate, Duration delay, long bytes, int runs, int warmUps) {
-        return new DistributeOptions(List.of(Contestant.CHAIN), members, rate, 0, false, delay, bytes, runs, warmUps);
+        return new DistributeOptions(
+                List.of(Contestant.CHAIN), members, rate, 0, false, delay, bytes, runs, warmUps, 1);
     }
 
     @Test
@@ -26,7 +27,7 @@ class DistributeOptionsTest {
     @Test
     void aQuarterOfTheReceiversHasAQuarterOfTheRate() {
         DistributeOptions options =
-                new DistributeOptions(List.of(Contestant.CHAIN), 9, RATE, 0, true, Duration.ZERO, 50_000_000, 1, 0);
+                new DistributeOptions(List.of(Contestant.CHAIN), 9, RATE, 0, true, Duration.ZERO, 50_000_000, 1, 0, 1);
         assertThat(options.slowMembers()).isEqualTo(2);
         assertThat(options.rateOf(0)).isEqualTo(RATE);
         assertThat(options.rateOf(7)).isEqualTo(RATE);
@@ -47,16 +48,16 @@ class DistributeOptionsTest {
         refuses(() -> of(1, RATE, Duration.ZERO, 1, 1, -1), "--warm-ups must be 0 to 100, was -1");
         refuses(
                 () -> new DistributeOptions(
-                        List.of(Contestant.STAR, Contestant.STAR), 1, RATE, 0, false, Duration.ZERO, 1, 1, 0),
+                        List.of(Contestant.STAR, Contestant.STAR), 1, RATE, 0, false, Duration.ZERO, 1, 1, 0, 1),
                 "--contestants must name at least one system, without duplicates");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 0, true, Duration.ZERO, 1, 1, 0),
+                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 0, true, Duration.ZERO, 1, 1, 0, 1),
                 "--slow-quarter requires at least 4 --members, was 3");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.BANYAN), 3, RATE, 3, false, Duration.ZERO, 1, 1, 0),
+                () -> new DistributeOptions(List.of(Contestant.BANYAN), 3, RATE, 3, false, Duration.ZERO, 1, 1, 0, 1),
                 "--kill must be 0 to 2, was 3");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0),
+                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0, 1),
                 "--kill requires banyan or edge in --contestants");
         refuses(
                 () -> Contestant.of("ftp"),

@@ -12,12 +12,12 @@ class DistributeReportTest {
     private static DistributeReport report(
             Map<Contestant, List<DistributeTurn>> turns, Map<Contestant, List<KillTurn>> killTurns) {
         DistributeOptions options = new DistributeOptions(
-                List.copyOf(turns.keySet()), 2, new BitRate(8_000_000), 1, false, Duration.ZERO, 1_000_000, 1, 0);
+                List.copyOf(turns.keySet()), 2, new BitRate(8_000_000), 1, false, Duration.ZERO, 1_000_000, 1, 0, 1);
         return DistributeReport.of(options, turns, killTurns);
     }
 
     private static List<DistributeTurn> taking(double seconds) {
-        return List.of(new DistributeTurn(List.of(1.0, seconds), 1, 1, 1, true));
+        return List.of(new DistributeTurn(List.of(1.0, seconds), 1, 1, 1, true, List.of()));
     }
 
     private static List<KillTurn> disturbed(double seconds) {

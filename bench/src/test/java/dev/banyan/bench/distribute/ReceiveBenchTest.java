@@ -35,7 +35,8 @@ class ReceiveBenchTest {
 
     /** The last one has the file after a tenth of that in seconds. */
     private static DistributeTurn turn(double cpuSecondsPerGigabyte) {
-        return new DistributeTurn(List.of(0.1, cpuSecondsPerGigabyte / 10), 0, 0, cpuSecondsPerGigabyte, true);
+        return new DistributeTurn(
+                List.of(0.1, cpuSecondsPerGigabyte / 10), 0, 0, cpuSecondsPerGigabyte, true, List.of());
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
 import dev.banyan.tree.sim.SimDelay;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,8 @@ public final class SimGroup {
     private List<Integer> cores = List.of();
 
     private SimValues values = SimValues.UNSEEN;
+    private SimTraffic traffic = SimTraffic.UNSEEN;
+    private IntFunction<Site> labels = index -> Site.NONE;
     private int incarnations;
     private long ages;
     private int roundsWithoutNews;
@@ -98,7 +102,8 @@ public final class SimGroup {
                 starting -> starting.newLive(book, receipts),
                 sizes,
                 origin,
-                () -> values);
+                () -> values,
+                () -> traffic);
         this.membership = new SimMembership(new SplittableRandom(seed ^ 0x6d656d62L));
         simulation.check(new FanOutInvariant(this, settings.attach().outboundSlots()));
         simulation.check(new TransferBoundInvariant(this));
@@ -159,7 +164,8 @@ public final class SimGroup {
             addresses = Arrays.copyOf(addresses, 2 * incarnations);
         }
         addresses[incarnations] = index;
-        Member self = new Member(id, new Rank(rootPreference, ++ages, id), settings.fanOut(), Integer.toString(index));
+        Member self = new Member(id, new Rank(rootPreference, ++ages, id), settings.fanOut(), Integer.toString(index))
+                .in(labels.apply(index));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
         SimNode node = new SimNode(
                 self,
@@ -241,6 +247,16 @@ public final class SimGroup {
     /** Hears what members know of shared values from now on. */
     public void watchValues(SimValues watcher) {
         values = watcher;
+    }
+
+    /** Hears what members receive of transfers from now on. */
+    public void watchTraffic(SimTraffic watcher) {
+        traffic = watcher;
+    }
+
+    /** Sets the site labels, by index, of the nodes that start from now on. */
+    public void labelSites(IntFunction<Site> sites) {
+        labels = sites;
     }
 
     /** The server outside the group. */

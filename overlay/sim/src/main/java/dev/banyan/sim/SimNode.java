@@ -75,6 +75,7 @@ public final class SimNode implements SimProcess {
      * @param sizes counts the bytes of what nodes say
      * @param origin has what clients of nodes want from outside the group
      * @param values hears what nodes know of each other's values
+     * @param traffic hears what nodes receive of transfers
      */
     record Surroundings(
             Observer observer,
@@ -84,7 +85,8 @@ public final class SimNode implements SimProcess {
             Function<SimNode, SimLive> lives,
             WireSizes sizes,
             SimOrigin origin,
-            Supplier<SimValues> values) {}
+            Supplier<SimValues> values,
+            Supplier<SimTraffic> traffic) {}
 
     private final SimShell shell;
     private final SimTree tree;
@@ -141,7 +143,8 @@ public final class SimNode implements SimProcess {
                 settings.network().linkBuffers().lowWaterBytes());
         this.group =
                 new GroupCore(self, attachment, settings.group(), new GroupCore.Host(tree, tree, tree, this::newLive));
-        this.transfers = new SimTransfers(shell, group, links, settings, random, surroundings.origin());
+        this.transfers =
+                new SimTransfers(shell, group, links, settings, random, surroundings.origin(), surroundings.traffic());
         this.seeds = bootstrap
                 .seeds()
                 .map(setup -> new SimSeeds(shell, setup, random, members -> group.introduced(shell.now(), members)))
@@ -400,6 +403,7 @@ public final class SimNode implements SimProcess {
             } else if (event.message() instanceof TreeMessage message) {
                 group.received(shell.now(), number, message);
             } else if (event.message() instanceof SimWire.Directory directory) {
+                surroundings.traffic().get().message(shell.id, directory.message());
                 group.received(shell.now(), number, directory.message());
             } else if (event.message() instanceof SimWire.State state) {
                 group.received(shell.now(), number, state.message());

@@ -22,6 +22,10 @@ import java.util.random.RandomGenerator;
 public final class SimTransfer implements SimLinks.Owner {
     /** What the node is told by its transfers. */
     interface Listener {
+        boolean isInOtherSite(TransferHeader header, NodeId peer);
+
+        void chunkReceived(NodeId peer, int bytes);
+
         void linkOpened(TransferHeader header, NodeId peer);
 
         void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing);
@@ -227,7 +231,7 @@ public final class SimTransfer implements SimLinks.Owner {
         byNumber.put(bulk.number, bulk);
         simLinks.opened(link, this);
         listener.linkOpened(core.header(), peer);
-        carryOut(core.linkOpened(shell.now(), bulk.number, peer, role));
+        carryOut(core.linkOpened(shell.now(), bulk.number, peer, role, listener.isInOtherSite(core.header(), peer)));
     }
 
     boolean owns(long link) {
@@ -271,6 +275,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 longestStallNanos = Math.max(longestStallNanos, shell.now() - lastChunkNanos);
             }
             lastChunkNanos = shell.now();
+            listener.chunkReceived(bulk.peer, chunk.bytes());
             handles.put(++lastHandle, chunk);
             carryOut(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));
         }

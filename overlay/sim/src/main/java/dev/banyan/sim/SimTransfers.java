@@ -20,6 +20,7 @@ import dev.banyan.tree.sim.SimEffect;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     private final TreeMap<TransferId, SimTransfer> transfers = new TreeMap<>();
     private final TreeMap<Long, Dial> dials = new TreeMap<>();
     private final SimFetches fetches;
+    private final Supplier<SimTraffic> traffic;
     private final int inlineMax;
     private int sendCount;
     private @Nullable Hook hook;
@@ -63,7 +65,9 @@ public final class SimTransfers implements SimTransfer.Listener {
             SimLinks links,
             SimGroupSettings settings,
             RandomGenerator random,
-            SimOrigin origin) {
+            SimOrigin origin,
+            Supplier<SimTraffic> traffic) {
+        this.traffic = traffic;
         this.shell = shell;
         this.group = group;
         this.links = links;
@@ -234,6 +238,16 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     // ---- news of transfers
+
+    @Override
+    public boolean isInOtherSite(TransferHeader header, NodeId peer) {
+        return group.isInOtherSite(header.id(), peer);
+    }
+
+    @Override
+    public void chunkReceived(NodeId peer, int bytes) {
+        traffic.get().chunk(peer, shell.id, bytes);
+    }
 
     @Override
     public void linkOpened(TransferHeader header, NodeId peer) {

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,14 @@ final class BulkLinkPort implements LinkListener {
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
+    private final Optional<Pacer> crossSiteLimit;
     private long inboxBytes;
     private int number = -1;
     private @Nullable Link link;
 
-    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role) {
+    /** @param crossSiteLimit present if the peer is in another site */
+    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role, Optional<Pacer> crossSiteLimit) {
+        this.crossSiteLimit = crossSiteLimit;
         this.runner = runner;
         this.peer = peer;
         this.role = role;
@@ -49,7 +53,7 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public List<Pacer> pacers() {
-        return runner.pacers();
+        return Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
     }
 
     @Override
@@ -132,6 +136,11 @@ final class BulkLinkPort implements LinkListener {
 
     NodeId peer() {
         return peer;
+    }
+
+    /** Whether the peer is in another site. */
+    boolean isRemote() {
+        return crossSiteLimit.isPresent();
     }
 
     LinkRole role() {

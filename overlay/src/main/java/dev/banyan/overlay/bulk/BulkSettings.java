@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param snapshotInterval least time between two snapshots of a transfer; positive
  * @param inboxBytes most received bytes of one link that wait for the transfer's loop; 1 MiB to just below 2 GiB
  * @param sourceLimitBitsPerSecond bound of what a node sends of all transfers whose source it is; 0 for none
+ * @param crossSiteLimitBitsPerSecond bound of what a node sends of all transfers to other sites; 0 for none
  * @param resumeKeep how long an unfinished file stays for a later life of the node or a later transfer of the file; 0 if none does
  * @param checkAtOnceBytes chunks up to this size are checked on the event loop that receives them; 0 to 4 MiB
  * @param writeTogetherBytes so many bytes of them are written together; 0 to 64 MiB
@@ -22,6 +23,7 @@ public record BulkSettings(
         Duration snapshotInterval,
         int inboxBytes,
         long sourceLimitBitsPerSecond,
+        long crossSiteLimitBitsPerSecond,
         Duration resumeKeep,
         int checkAtOnceBytes,
         long writeTogetherBytes,
@@ -34,6 +36,7 @@ public record BulkSettings(
                 section.positiveDuration("snapshot-interval", Duration.ofMillis(100)),
                 (int) section.bytesBetween(1 << 20, Integer.MAX_VALUE, "inbox-bytes", 64 << 20),
                 section.bitRate(0, BitRate.HIGHEST, "source-limit"),
+                section.bitRate(0, BitRate.HIGHEST, "cross-site-limit"),
                 section.duration("resume-keep"),
                 // The digest of 64 KiB takes 0.04 ms: another thread needs longer to begin and to tell its result.
                 (int) section.bytesBetween(0, 4 << 20, "check-at-once", 64 << 10),

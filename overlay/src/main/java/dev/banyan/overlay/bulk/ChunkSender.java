@@ -78,7 +78,7 @@ final class ChunkSender {
             port.outbox().remove();
             ByteBuf frame = next.frame;
             link.send(BulkCodec.CHUNK, frame);
-            meter.sent(port.peer(), frame.readableBytes() - BulkCodec.INDEX_BYTES);
+            meter.sent(port, frame.readableBytes() - BulkCodec.INDEX_BYTES);
             next.drop();
             int index = next.index;
             calls.accept((core, now) -> core.sendDone(now, port.number(), index));

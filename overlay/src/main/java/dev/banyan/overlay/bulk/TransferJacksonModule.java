@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.coordinator.PackedRoute;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
@@ -21,6 +23,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.actor.RecordModule;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
 
 /** Transfer messages in CBOR, for tree links. */
@@ -33,6 +36,10 @@ public final class TransferJacksonModule extends RecordModule {
             new NamedType(TransferMessage.Ended.class, "T.Ended"),
             new NamedType(TransferMessage.Results.class, "T.Results"),
             new NamedType(TransferMessage.Plan.class, "T.Plan"),
+            new NamedType(TransferMessage.Routes.class, "T.Routes"),
+            new NamedType(TransferMessage.RouteWanted.class, "T.RouteWanted"),
+            new NamedType(TransferMessage.RecipientsNamed.class, "T.RecipientsNamed"),
+            new NamedType(TransferMessage.Progress.class, "T.Progress"),
             new NamedType(TransferMessage.Limit.class, "T.Limit"),
             new NamedType(TransferMessage.AccessTold.class, "T.AccessTold"),
             new NamedType(TransferMessage.Missed.class, "T.Missed"),
@@ -70,6 +77,9 @@ public final class TransferJacksonModule extends RecordModule {
                         ResultEntry.class,
                         HookRun.class,
                         StripePlan.Seat.class,
+                        Site.class,
+                        Routing.Peer.class,
+                        PackedRoute.class,
                         AccessRate.class));
         addSerializer(TransferHeader.class, new StdDelegatingSerializer(new StdConverter<TransferHeader, WireHeader>() {
             @Override

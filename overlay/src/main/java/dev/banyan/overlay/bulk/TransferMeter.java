@@ -12,6 +12,7 @@ final class TransferMeter {
     private static final double RATE_SPAN_SECONDS = 1.0;
 
     private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
+    private final Map<NodeId, TransferSnapshot.Received> receivedPerPeer = new TreeMap<>();
     private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
     private long verifiedBytes;
@@ -21,6 +22,8 @@ final class TransferMeter {
     private long lastVerifiedNanos;
     private long longestGapNanos;
     private long sentBytes;
+    private long crossSiteSentBytes;
+    private long crossSiteReceivedBytes;
     private int malformedFrames;
 
     /** What was there from before, and right. */
@@ -45,9 +48,16 @@ final class TransferMeter {
         verifiedBytes += bytes;
     }
 
-    void sent(NodeId peer, int bytes) {
+    void sent(BulkLinkPort port, int bytes) {
         sentBytes += bytes;
-        sentBytesPerPeer.merge(peer, (long) bytes, Long::sum);
+        sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
+        crossSiteSentBytes += port.isRemote() ? bytes : 0;
+    }
+
+    void received(BulkLinkPort port, int bytes) {
+        receivedPerPeer.merge(
+                port.peer(), new TransferSnapshot.Received(bytes, port.isRemote()), TransferSnapshot.Received::plus);
+        crossSiteReceivedBytes += port.isRemote() ? bytes : 0;
     }
 
     void malformed() {
@@ -77,7 +87,10 @@ final class TransferMeter {
                 malformedFrames,
                 links,
                 hotBytes,
-                Duration.ofNanos(longestGapNanos));
+                Duration.ofNanos(longestGapNanos),
+                receivedPerPeer,
+                crossSiteSentBytes,
+                crossSiteReceivedBytes);
     }
 
     /** Exponentially weighted rate of a counter that is looked at from time to time. */

@@ -315,7 +315,12 @@ public final class TransferRunner {
      * @param role what the peer is to this node in the tree
      */
     public LinkListener linkListener(NodeId peer, LinkRole role) {
-        return new BulkLinkPort(this, peer, role);
+        return new BulkLinkPort(this, peer, role, Optional.empty());
+    }
+
+    /** As {@link #linkListener}, for a peer in another site. The link also obeys the given limit. */
+    public LinkListener crossSiteListener(NodeId peer, LinkRole role, Pacer limit) {
+        return new BulkLinkPort(this, peer, role, Optional.of(limit));
     }
 
     /**
@@ -473,7 +478,7 @@ public final class TransferRunner {
         port.open(++lastLinkNumber, link);
         ports.put(port.number(), port);
         wiring.listener().linkOpened(port.peer());
-        handle((core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role()));
+        handle((core, now) -> core.linkOpened(now, port.number(), port.peer(), port.role(), port.isRemote()));
     }
 
     void closed(BulkLinkPort port, LinkEnd end) {
@@ -514,6 +519,7 @@ public final class TransferRunner {
             payload.release();
             return;
         }
+        meter.received(port, chunk.bytes());
         long handle = intake.hold(payload);
         handle((core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), handle));
     }

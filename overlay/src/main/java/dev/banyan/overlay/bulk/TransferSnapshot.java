@@ -27,6 +27,9 @@ import java.util.TreeMap;
  * @param links open links
  * @param hotBytes memory that holds recent chunks
  * @param longestGap longest time between two successive verified chunks so far
+ * @param receivedPerPeer payload of all chunks received, by peer; duplicates included
+ * @param crossSiteSentBytes the part of the sent payload that went to other sites
+ * @param crossSiteReceivedBytes the part of the received payload that came from other sites
  */
 public record TransferSnapshot(
         MemberState state,
@@ -43,8 +46,24 @@ public record TransferSnapshot(
         int malformedFrames,
         int links,
         long hotBytes,
-        Duration longestGap) {
+        Duration longestGap,
+        Map<NodeId, Received> receivedPerPeer,
+        long crossSiteSentBytes,
+        long crossSiteReceivedBytes) {
     public TransferSnapshot {
+        receivedPerPeer = Collections.unmodifiableMap(new TreeMap<>(receivedPerPeer));
         sentBytesPerPeer = Collections.unmodifiableMap(new TreeMap<>(sentBytesPerPeer));
+    }
+
+    /**
+     * The payload from one peer.
+     *
+     * @param crossSite whether the peer was in another site
+     */
+    public record Received(long bytes, boolean crossSite) {
+        /** Returns the sum of both. */
+        public Received plus(Received other) {
+            return new Received(bytes + other.bytes, crossSite || other.crossSite);
+        }
     }
 }

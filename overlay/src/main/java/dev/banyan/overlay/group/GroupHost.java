@@ -40,11 +40,17 @@ public record GroupHost(
     /** This node as a member of the tree. */
     Member member() {
         Rank rank = new Rank(settings.rootPreference(), self.incarnation(), self);
-        return new Member(self, rank, settings.fanOut(), dataAddress);
+        return new Member(self, rank, settings.fanOut(), dataAddress)
+                .in(settings.siteLabel().of(settings.labels()));
     }
 
     GroupCore.Settings coreSettings() {
         return new GroupCore.Settings(
-                settings.directory(), transferSettings, settings.live(), settings.state(), settings.leaveTimeout());
+                settings.directory(),
+                transferSettings,
+                settings.live(),
+                settings.state(),
+                settings.siteLabel(),
+                settings.leaveTimeout());
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.group.core.SiteLabel;
 import dev.banyan.overlay.link.LinkSettings;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.state.core.StateSettings;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
  * @param directory announcements and results of transfers
  * @param live the message streams of topics
  * @param labels this node's labels, by name
+ * @param siteLabel which of them holds the site
  * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
  * @param receiveDirectory where received files are stored, unless the application chooses another directory
  * @param eventBuffer events that are buffered for a slow consumer
@@ -43,6 +45,7 @@ public record GroupSettings(
         TopicSettings topic,
         StateSettings state,
         SortedMap<String, String> labels,
+        SiteLabel siteLabel,
         Duration leaveTimeout,
         Optional<Path> receiveDirectory,
         int eventBuffer,
@@ -83,6 +86,7 @@ public record GroupSettings(
                 TopicSettings.from(banyan.section("topic"), streams),
                 StateSettings.from(banyan.section("state"), controlBytesMax),
                 LabelText.from(banyan),
+                SiteLabel.from(banyan),
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),

@@ -8,6 +8,7 @@ import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireVersions;
+import dev.banyan.tree.site.SiteMessage;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,9 @@ final class TreeFrames {
      */
     Optional<Encoded> encode(TreeMessage message, int version) {
         if (version < WireVersions.EDGES
-                && (message instanceof AttachMessage.Pace || message instanceof AttachMessage.Active)) {
+                && (message instanceof AttachMessage.Pace
+                        || message instanceof AttachMessage.Active
+                        || message instanceof SiteMessage)) {
             return Optional.empty();
         }
         return checked(message, new Encoded(TREE_MESSAGE, codecs.tree().encode(message)));
@@ -79,6 +82,13 @@ final class TreeFrames {
 
     /** As {@link #encode(TreeMessage, int)}. A message for several neighbours is encoded once, if nothing else comes between. */
     Optional<Encoded> encode(TransferMessage message, int version) {
+        boolean isLater = message instanceof TransferMessage.Routes
+                || message instanceof TransferMessage.RouteWanted
+                || message instanceof TransferMessage.RecipientsNamed
+                || message instanceof TransferMessage.Progress;
+        if (isLater && version < WireVersions.EDGES) {
+            return Optional.empty();
+        }
         if (message != latest || version != latestVersion) {
             latestFrame = checked(
                     message, new Encoded(TRANSFER_MESSAGE, codecs.transfers().encode(message)));

@@ -19,6 +19,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -79,6 +80,8 @@ public final class GroupMember implements Group {
     private final GroupAddressees addressees;
     private final RoundTrips roundTrips;
     private final Surveys surveys;
+    private final MemberSites sites;
+    private final TrafficSurvey traffic;
     private final Topics topics;
     private final CompletionStage<Group> joined;
 
@@ -119,6 +122,9 @@ public final class GroupMember implements Group {
         this.addressees = new GroupAddressees(self, labels, this::memberNames);
         this.roundTrips = new RoundTrips(state.questions(), this::context);
         this.surveys = new Surveys(state.questions(), members, this::session);
+        this.sites = new MemberSites(state.tables(), settings.siteLabel());
+        this.traffic = new TrafficSurvey(
+                state.questions(), history, () -> members.all().size());
         this.topics = new Topics(
                 name, new CurrentStreams(() -> session().streams()), settings.topic(), host.nanoClock(), addressees);
         this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
@@ -160,6 +166,14 @@ public final class GroupMember implements Group {
         @Override
         public List<String> resolve(List<String> recipients) {
             return labels.named(recipients);
+        }
+
+        @Override
+        public List<String> older() {
+            return members.all().stream()
+                    .filter(member -> linkAddressOf(member).isEmpty())
+                    .map(NodeId::name)
+                    .toList();
         }
     }
 
@@ -426,6 +440,16 @@ public final class GroupMember implements Group {
         // Sorted, so that the newest incarnation wins while a node changes its role.
         members.all().forEach(member -> roles.put(member.name(), member.isEdge() ? NodeRole.EDGE : NodeRole.CORE));
         return roles;
+    }
+
+    @Override
+    public SortedMap<String, String> sites() {
+        return sites.live();
+    }
+
+    @Override
+    public CompletionStage<TransferTraffic> traffic(String transferId) {
+        return Callbacks.handOver(traffic.ask(transferId));
     }
 
     @Override

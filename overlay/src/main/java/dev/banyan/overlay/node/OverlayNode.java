@@ -7,6 +7,7 @@ import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -100,6 +101,7 @@ public final class OverlayNode implements Overlay {
     private final Hooks hooks;
     private final FetchResources origins;
     private final Pacer sourceLimit;
+    private final Pacer crossSiteLimit;
     private volatile NodeLimits limits;
     /** Null while nobody traces; under the lock of this object. */
     private @Nullable TransferTracer tracer;
@@ -143,6 +145,7 @@ public final class OverlayNode implements Overlay {
                 settings.link().downLimitBitsPerSecond(),
                 settings.bulk().sourceLimitBitsPerSecond());
         this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
+        this.crossSiteLimit = links.pacer(links.nextLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
         this.origins = new FetchResources(settings.origin(), settings.name());
         ReceivedDirectories directories = new ReceivedDirectories(
                 settings.bulk().receiveOwners(), FileOpener.SYSTEM, InstantSource.system(), disk::offer);
@@ -156,7 +159,7 @@ public final class OverlayNode implements Overlay {
                 settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
                 settings.name(),
                 directories::hookSucceeded);
-        this.transfers = new TransferFactory(links, disk, settings.bulk(), sourceLimit, clock);
+        this.transfers = new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock);
         this.services = new NodeServices(
                 transfers,
                 settings.send(),
@@ -400,6 +403,21 @@ public final class OverlayNode implements Overlay {
     @Override
     public void limits(NodeLimits changed) {
         changeLimits(before -> changed);
+    }
+
+    @Override
+    public long crossSiteLimit() {
+        return crossSiteLimit.rate();
+    }
+
+    @Override
+    public synchronized void crossSiteLimit(long bitsPerSecond) {
+        if (bitsPerSecond < 0 || bitsPerSecond > SendOptions.LIMIT_MAX) {
+            throw new IllegalArgumentException(
+                    "the cross-site limit must be 0 to " + SendOptions.LIMIT_MAX + " bit/s, was " + bitsPerSecond);
+        }
+        crossSiteLimit.rate(bitsPerSecond);
+        LOG.info("node {} changed its limit between sites to {} bit/s (0 means no limit)", name(), bitsPerSecond);
     }
 
     /** Changes the bandwidth limits atomically, and returns the new ones. */

@@ -119,7 +119,17 @@ final class StatusReporter {
                 resources(space),
                 node.certificates().map(StatusReporter::certificate).orElse(null),
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
-                countByRole(group.roles().values()));
+                countByRole(group.roles().values()),
+                site(group));
+    }
+
+    private NodeStatus.SiteStatus site(GroupMember group) {
+        TransferActivity.Metrics activity = group.history().activity();
+        return new NodeStatus.SiteStatus(
+                group.sites().getOrDefault(node.name(), ""),
+                node.crossSiteLimit(),
+                activity.crossSiteSentBytes(),
+                activity.crossSiteReceivedBytes());
     }
 
     private static SortedMap<String, Integer> countByRole(Collection<NodeRole> members) {

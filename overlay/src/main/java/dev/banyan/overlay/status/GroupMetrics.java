@@ -35,6 +35,17 @@ final class GroupMetrics {
         if (status.progress() != null) {
             add(status.progress());
         }
+        if (status.site() != null) {
+            all.counters(
+                    "banyan_transfer_cross_site_bytes",
+                    "File bytes exchanged with members in other sites, by direction (sent, received).",
+                    "direction",
+                    Map.of(
+                            "sent",
+                            status.site().crossSiteBytesSent(),
+                            "received",
+                            status.site().crossSiteBytesReceived()));
+        }
     }
 
     private void add(NodeStatus.Place place) {

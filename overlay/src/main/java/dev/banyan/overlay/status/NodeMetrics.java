@@ -58,6 +58,12 @@ public final class NodeMetrics {
                 status.pauses().seconds());
         add(status.membership());
         add(status.traffic());
+        if (status.site() != null) {
+            all.gauge(
+                    "banyan_cross_site_limit_bits_per_second",
+                    "Limit on the node's transfers to other sites. 0 means no limit.",
+                    status.site().limitBitsPerSecond());
+        }
         if (status.fetched() != null) {
             add(status.fetched());
         }

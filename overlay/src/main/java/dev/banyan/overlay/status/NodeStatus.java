@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate null without TLS
  * @param role {@code core} or {@code edge}; null from an older node
  * @param groupMembers the number of known members of the group by role, including this node; null from an older node
+ * @param site null from an older node
  */
 public record NodeStatus(
         String name,
@@ -46,10 +47,20 @@ public record NodeStatus(
         @Nullable Resources resources,
         @Nullable Certificate certificate,
         @Nullable String role,
-        @Nullable SortedMap<String, Integer> groupMembers) {
+        @Nullable SortedMap<String, Integer> groupMembers,
+        @Nullable SiteStatus site) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }
+
+    /**
+     * The node's site, and the file data that it has exchanged with other sites since it joined the group.
+     *
+     * @param name empty if the node has no site
+     * @param limitBitsPerSecond send limit to other sites; 0 for none
+     */
+    public record SiteStatus(
+            String name, long limitBitsPerSecond, long crossSiteBytesSent, long crossSiteBytesReceived) {}
 
     /**
      * Totals over the running transfers.

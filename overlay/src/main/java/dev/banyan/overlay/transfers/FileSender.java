@@ -61,6 +61,9 @@ public final class FileSender implements ReleaseSender {
 
         /** See {@link Recipients#resolve}. */
         List<String> resolve(List<String> recipients);
+
+        /** The members that run an earlier release. */
+        List<String> older();
     }
 
     private final TransferWiring wiring;
@@ -132,7 +135,7 @@ public final class FileSender implements ReleaseSender {
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
         // Before the scan, so that a large release does not overtake one that begins while it is read.
-        long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.names());
+        long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
         DirectoryOptions how = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory, how.exclude(), how.include(), how.withOwners(), how.keepVersions(), spool.file(name));
@@ -322,7 +325,7 @@ public final class FileSender implements ReleaseSender {
     /**
      * Resolves the recipients of a send. This node is omitted, so that the same list can be used on every node.
      *
-     * @throws OverlayException if no other member is selected, or the names do not fit in an announcement
+     * @throws OverlayException if no other member is selected, or the names do not fit in an announcement and a member is too old for a selection
      */
     public RecipientSet recipients(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
@@ -345,18 +348,23 @@ public final class FileSender implements ReleaseSender {
                 .mapToInt(receiver -> receiver.getBytes(StandardCharsets.UTF_8).length)
                 .sum();
         int most = wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
-        if (bytes > most) {
-            throw new OverlayException("cannot send " + fileName + " to " + others.size()
-                    + " members by name: their names have " + bytes + " bytes, and the limit is " + most
-                    + "; send it to all members, or in batches");
+        if (bytes <= most) {
+            return new RecipientSet(others);
         }
-        return new RecipientSet(others);
+        List<String> older = members.older();
+        if (!older.isEmpty()) {
+            throw new OverlayException(
+                    "cannot send " + fileName + " to " + others.size() + " members: their names have " + bytes
+                            + " bytes, and " + older.get(0) + " runs an earlier release, which supports " + most
+                            + "; upgrade it, or send to all members or in batches");
+        }
+        return RecipientSet.selection(others, Recipients.describe(options.receivers()));
     }
 
     private int stripes(long fileBytes, RecipientSet recipients) {
         return recipients.areAll()
                 ? settings.stripesFor(fileBytes, members.count() - 1)
-                : settings.stripesForSome(fileBytes, recipients.names().size());
+                : settings.stripesForSome(fileBytes, recipients.size());
     }
 
     /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */

@@ -24,6 +24,7 @@ import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.TransferFeature;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.LinkListener;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.release.ReceiveCompletion;
@@ -151,8 +152,14 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         if (role.isEmpty()) {
             refuse(offered, self + " is not a tree neighbour of " + peer);
         } else {
-            offered.accept(run.runner().linkListener(peer, role.get()));
+            offered.accept(linkListener(run, peer, role.get()));
         }
+    }
+
+    private LinkListener linkListener(Run run, NodeId peer, LinkRole role) {
+        return group.core().isInOtherSite(run.runner().header().id(), peer)
+                ? run.runner().crossSiteListener(peer, role, wiring.factory().crossSiteLimit())
+                : run.runner().linkListener(peer, role);
     }
 
     private static void refuse(OfferedLink offered, String why) {
@@ -183,7 +190,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                         peer,
                         group.name(),
                         new LinkKind.Bulk(id.toString()),
-                        run.runner().linkListener(peer, LinkRole.PARENT));
+                        linkListener(run, peer, LinkRole.PARENT));
     }
 
     /** The address was reported by a peer and may be invalid. */

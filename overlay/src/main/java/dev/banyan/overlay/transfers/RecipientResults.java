@@ -33,6 +33,12 @@ final class RecipientResults {
             bytes += verifiedBytes(entry);
             failed += entry.state().isFinal() ? 1 : 0;
         }
+        // A subtree that has moved is summed twice for a moment.
+        bytes = Math.max(
+                bytes,
+                Math.min(
+                        outcome.summedBytes(),
+                        fileBytes * (outcome.membersCount() + outcome.absent().size() - failed)));
         List<HookRun> hooks = List.copyOf(outcome.hooks().values());
         int running = (int) hooks.stream().filter(run -> !run.over()).count();
         int worked = (int) hooks.stream().filter(HookRun::worked).count();

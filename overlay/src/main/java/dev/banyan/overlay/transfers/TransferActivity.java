@@ -19,8 +19,16 @@ public final class TransferActivity {
      * @param receivedBytes payload received since this node joined the group, including duplicates
      * @param duplicateBytes received payload that this node already had
      * @param rejectedChunks chunks that arrived with a wrong digest
+     * @param crossSiteSentBytes payload sent to other sites
+     * @param crossSiteReceivedBytes payload received from other sites
      */
-    public record Metrics(Duration idle, long receivedBytes, long duplicateBytes, long rejectedChunks) {}
+    public record Metrics(
+            Duration idle,
+            long receivedBytes,
+            long duplicateBytes,
+            long rejectedChunks,
+            long crossSiteSentBytes,
+            long crossSiteReceivedBytes) {}
 
     private static final TransferStats NOTHING = new TransferStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
@@ -29,6 +37,8 @@ public final class TransferActivity {
     private long receivedBytes;
     private long duplicateBytes;
     private long rejectedChunks;
+    private long crossSiteSentBytes;
+    private long crossSiteReceivedBytes;
 
     /** @param nanoClock monotonic time */
     TransferActivity(LongSupplier nanoClock) {
@@ -57,6 +67,12 @@ public final class TransferActivity {
         receivedBytes += increase(old.receivedBytes(), now.receivedBytes());
         duplicateBytes += increase(old.duplicateBytes(), now.duplicateBytes());
         rejectedChunks += increase(old.rejectedChunks(), now.rejectedChunks());
+        crossSiteSentBytes += increase(
+                before.counter(TransferSnapshot::crossSiteSentBytes),
+                after.counter(TransferSnapshot::crossSiteSentBytes));
+        crossSiteReceivedBytes += increase(
+                before.counter(TransferSnapshot::crossSiteReceivedBytes),
+                after.counter(TransferSnapshot::crossSiteReceivedBytes));
     }
 
     /** A transfer that restarts after an internal error counts from 0 again. */
@@ -74,6 +90,12 @@ public final class TransferActivity {
                 .mapToLong(advanced -> now - advanced)
                 .max()
                 .orElse(0);
-        return new Metrics(Duration.ofNanos(idleNanos), receivedBytes, duplicateBytes, rejectedChunks);
+        return new Metrics(
+                Duration.ofNanos(idleNanos),
+                receivedBytes,
+                duplicateBytes,
+                rejectedChunks,
+                crossSiteSentBytes,
+                crossSiteReceivedBytes);
     }
 }

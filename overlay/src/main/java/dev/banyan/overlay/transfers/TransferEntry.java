@@ -179,7 +179,7 @@ record TransferEntry(
         return header.kind().announcesLength() ? header.fileBytes() : counter(TransferSnapshot::fileBytes);
     }
 
-    private long counter(ToLongFunction<TransferSnapshot> counter) {
+    long counter(ToLongFunction<TransferSnapshot> counter) {
         return snapshot.map(counter::applyAsLong).orElse(0L);
     }
 }

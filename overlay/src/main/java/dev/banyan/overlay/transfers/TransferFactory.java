@@ -37,6 +37,7 @@ public final class TransferFactory {
     private final HotBudget hot;
     private final BulkSettings settings;
     private final Pacer sourceLimit;
+    private final Pacer crossSiteLimit;
     private final PartialCopyCleaner cleaner;
     private final LongSupplier nanoClock;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
@@ -44,14 +45,21 @@ public final class TransferFactory {
     /**
      * @param links assigns an event loop to each transfer
      * @param sourceLimit limits the total rate of the transfers whose source is this node
+     * @param crossSiteLimit limits the total rate to other sites
      */
     public TransferFactory(
-            LinkService links, DiskPool disk, BulkSettings settings, Pacer sourceLimit, LongSupplier nanoClock) {
+            LinkService links,
+            DiskPool disk,
+            BulkSettings settings,
+            Pacer sourceLimit,
+            Pacer crossSiteLimit,
+            LongSupplier nanoClock) {
         this.links = links;
         this.disk = disk;
         this.hot = new HotBudget(settings.hotBytes());
         this.settings = settings;
         this.sourceLimit = sourceLimit;
+        this.crossSiteLimit = crossSiteLimit;
         this.cleaner = new PartialCopyCleaner(settings.resumeKeep(), InstantSource.system());
         this.nanoClock = nanoClock;
     }
@@ -84,6 +92,10 @@ public final class TransferFactory {
         running.add(entry);
         var unused = closed.thenRun(() -> running.remove(entry));
         return runner;
+    }
+
+    Pacer crossSiteLimit() {
+        return crossSiteLimit;
     }
 
     /** Completes when the transfers of the same file that are ending have closed their partial copies, so that a new one can resume them. */

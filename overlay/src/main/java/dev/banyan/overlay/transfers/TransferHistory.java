@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -94,6 +96,16 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id))
                 .map(TransferEntry::recipients)
                 .orElse(List.of());
+    }
+
+    /** The payload that this node has received of a transfer, by the name of the sender; empty if the transfer is not listed here. */
+    public synchronized SortedMap<String, TransferSnapshot.Received> receivedByPeer(TransferId id) {
+        SortedMap<String, TransferSnapshot.Received> received = new TreeMap<>();
+        Optional.ofNullable(entries.get(id))
+                .flatMap(TransferEntry::snapshot)
+                .ifPresent(snapshot -> snapshot.receivedPerPeer()
+                        .forEach((peer, bytes) -> received.merge(peer.name(), bytes, TransferSnapshot.Received::plus)));
+        return received;
     }
 
     /** The outcomes of transfers since this node joined the group. */

@@ -19,6 +19,7 @@ class BulkSettingsTest {
                         Duration.ofMillis(100),
                         64 << 20,
                         0,
+                        0,
                         Duration.ofHours(24),
                         64 << 10,
                         1 << 20,

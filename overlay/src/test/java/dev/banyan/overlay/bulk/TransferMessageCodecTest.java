@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.bulk.coordinator.PackedRoute;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -23,6 +25,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.actor.MessageCodecContract;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -131,7 +134,24 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 SOURCE,
                                 7,
                                 new MemberState.Verified(Optional.of(HookRun.ended(3, List.of("one", "two")))))),
-                        false));
+                        false),
+                new TransferMessage.Routes(
+                        ID,
+                        3,
+                        SOURCE,
+                        500,
+                        true,
+                        List.of(new Routing.Peer(SOURCE, "127.0.0.1:7001", Optional.of(Site.labelled("eu/a")))),
+                        List.of(new PackedRoute(
+                                new NodeId("quito", 2, "h:1"),
+                                true,
+                                false,
+                                List.of(List.of(0), List.of()),
+                                List.of(0)))),
+                new TransferMessage.RouteWanted(ID, SOURCE),
+                new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
+                new TransferMessage.Progress(ID, 1L << 40),
+                new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))));
     }
 
     @Test

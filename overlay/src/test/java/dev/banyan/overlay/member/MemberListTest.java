@@ -6,6 +6,7 @@ import dev.banyan.overlay.group.core.MemberEntry;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ class MemberListTest {
     private final MemberList list = new MemberList(tables, () -> cluster);
 
     private void register(NodeId member, boolean alive) {
-        MemberEntry value = new MemberEntry(member, "host:2", 5);
+        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE);
         tables.changed(new Entry(member.name(), MemberEntry.TABLE, 1, 1, 0, Optional.of(value.encode())), alive);
     }
 
@@ -62,7 +63,9 @@ class MemberListTest {
     void isRebuiltOnlyAfterAChangeOfTheMembers() {
         register(EDGE, true);
         List<NodeId> before = list.all();
-        tables.changed(new Entry("edge", "load", 1, 2, 0, Optional.of(new MemberEntry(EDGE, "", 5).encode())), true);
+        tables.changed(
+                new Entry("edge", "load", 1, 2, 0, Optional.of(new MemberEntry(EDGE, "", 5, Site.NONE).encode())),
+                true);
         assertThat(list.all()).isSameAs(before);
         cluster = List.of(CORE, RELEASED);
         assertThat(list.all()).containsExactly(CORE, EDGE, RELEASED);

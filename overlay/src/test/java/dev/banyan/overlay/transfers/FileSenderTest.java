@@ -31,7 +31,7 @@ class FileSenderTest {
         Section bulk = Section.at(ConfigFactory.load(), "banyan").section("bulk");
         FakeGroup group = new FakeGroup();
         TransferWiring wiring =
-                group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, System::nanoTime));
+                group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, null, System::nanoTime));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
         FileSender sender = new FileSender(
                 wiring,
@@ -54,6 +54,11 @@ class FileSenderTest {
     }
 
     private static final class TwoMembers implements FileSender.Members {
+        @Override
+        public List<String> older() {
+            return List.of();
+        }
+
         @Override
         public int count() {
             return 2;

@@ -65,7 +65,10 @@ class TransferHistoryTest {
                 0,
                 4,
                 0,
-                Duration.ZERO);
+                Duration.ZERO,
+                Map.of(),
+                0,
+                0);
     }
 
     @Test
@@ -83,14 +86,14 @@ class TransferHistoryTest {
 
     @Test
     void tellsForHowLongATransferHasNotAdvancedAndWhatAllBrought() {
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0, 0, 0));
         nanos = 10;
         history.started(HEADER, false, Optional.empty());
         nanos = 15;
         history.snapshot(HEADER.id(), verified(300));
         nanos = 22;
         history.snapshot(HEADER.id(), verified(300));
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2, 0, 0));
 
         history.stateChanged(HEADER.id(), new MemberState.Verified(), false);
         assertThat(history.activity().idle()).isZero();
@@ -251,7 +254,8 @@ class TransferHistoryTest {
                 List.of(),
                 Optional.empty(),
                 new TreeMap<>(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                0);
     }
 
     private static ResultEntry receiving(String name, long bytes) {

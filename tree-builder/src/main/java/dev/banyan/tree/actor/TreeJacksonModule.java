@@ -14,7 +14,9 @@ import dev.banyan.tree.planned.PlanMessage;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.site.SiteMessage;
 import java.util.List;
 
 /** Tree messages in CBOR. Loaded by Pekko's Jackson serializer (see reference.conf), hence the public constructor. */
@@ -45,6 +47,12 @@ public final class TreeJacksonModule extends RecordModule {
             new NamedType(AttachMessage.Pace.class, "A.Pace"),
             new NamedType(AttachMessage.Active.class, "A.Active"),
             new NamedType(AttachMessage.ReportAgain.class, "A.ReportAgain"),
+            new NamedType(SiteMessage.ParentSite.class, "S.ParentSite"),
+            new NamedType(SiteMessage.Advise.class, "S.Advise"),
+            new NamedType(SiteMessage.Assign.class, "S.Assign"),
+            new NamedType(SiteMessage.Links.class, "S.Links"),
+            new NamedType(SiteMessage.Measure.class, "S.Measure"),
+            new NamedType(SiteMessage.Measured.class, "S.Measured"),
             new NamedType(MemberMessage.BuiltBy.class, "M.BuiltBy"),
             new NamedType(NiceMessage.HeartBeat.class, "N.HeartBeat"),
             new NamedType(NiceMessage.LeaderHeartBeat.class, "N.LeaderHeartBeat"),
@@ -79,6 +87,8 @@ public final class TreeJacksonModule extends RecordModule {
             NodeId.class,
             Member.class,
             Rank.class,
+            Site.class,
+            SiteMessage.Time.class,
             Position.class,
             Coordinate.class,
             MembershipRecord.class,

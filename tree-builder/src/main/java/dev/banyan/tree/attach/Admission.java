@@ -29,7 +29,8 @@ final class Admission {
                 place.delayNanos(),
                 open ? freeSlots(asker, Urgency.JOIN) : 0,
                 open ? freeSlots(asker, Urgency.ORPHAN) : 0,
-                parts.vivaldi.coordinate());
+                parts.vivaldi.coordinate(),
+                context.self.site());
     }
 
     private int freeSlots(NodeId asker, Urgency urgency) {

@@ -5,14 +5,16 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** What the parts of one attachment machine share: who it is, the time of the input at hand, the effects so far. */
 final class AttachContext {
-    /** Changes only when {@link Reachability} finds that nobody can connect to this node. */
+    /** Changes with the site, and when {@link Reachability} finds that nobody can connect to this node. */
     Member self;
 
     final AttachSettings settings;
@@ -37,6 +39,10 @@ final class AttachContext {
         return self.id();
     }
 
+    Site site() {
+        return self.siteOrNone();
+    }
+
     long now() {
         return nowNanos;
     }
@@ -58,7 +64,7 @@ final class AttachContext {
         effects.add(new Effect.Send(to, message));
     }
 
-    void sendOnLink(NodeId to, AttachMessage message) {
+    void sendOnLink(NodeId to, TreeMessage message) {
         effects.add(new Effect.SendOnLink(to, message));
     }
 

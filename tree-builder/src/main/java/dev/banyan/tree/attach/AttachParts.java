@@ -36,6 +36,8 @@ final class AttachParts {
     final Admission admission;
     final Handover handover;
     final Reachability reachability;
+    final SiteDuty sites;
+    final LinkSurvey linkSurvey;
 
     AttachParts(Member self, AttachSettings settings, RandomGenerator random, BooleanSupplier hasBeenDialled) {
         context = new AttachContext(self, settings, random);
@@ -43,7 +45,7 @@ final class AttachParts {
         children = new Children(context);
         roster = new SubtreeMembers(context, place);
         margin = new MoveMargin(settings);
-        cost = new ParentCost(settings);
+        cost = new ParentCost(settings, context::site);
         vivaldi = new Vivaldi(settings.coordinate(), random);
         table = new CandidateTable(context, margin, vivaldi);
         prospects = new Prospects(context, table, cost, vivaldi);
@@ -64,5 +66,7 @@ final class AttachParts {
         admission = new Admission(this);
         handover = new Handover(this);
         reachability = new Reachability(this, hasBeenDialled);
+        linkSurvey = new LinkSurvey(this);
+        sites = new SiteDuty(this);
     }
 }

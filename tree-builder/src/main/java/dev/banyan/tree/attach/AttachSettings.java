@@ -42,6 +42,7 @@ import java.time.Duration;
  * @param memberRecordLimit membership records in one report
  * @param pathLimit longest path from the root; a longer one is refused as a fault
  * @param rosterLimit most members a node keeps account of
+ * @param infersSites whether this node, as the root, infers sites from round-trip times if no member has a site label
  * @param idle when and how far heartbeats slow down
  * @param coordinate how network coordinates are learnt
  */
@@ -78,6 +79,7 @@ public record AttachSettings(
         int memberRecordLimit,
         int pathLimit,
         int rosterLimit,
+        boolean infersSites,
         IdleSettings idle,
         CoordinateSettings coordinate) {
 
@@ -151,6 +153,7 @@ public record AttachSettings(
                 s.intBetween(4, 1024, "path-limit", 128),
                 // Some 200 bytes each.
                 s.intBetween(16, 10_000_000, "roster-limit", 200_000),
+                s.flag("infer-sites"),
                 IdleSettings.from(s),
                 CoordinateSettings.from(s.section("coordinate")));
         Duration leastTimeout = settings.beaconInterval.multipliedBy(BEACONS_PER_TIMEOUT);

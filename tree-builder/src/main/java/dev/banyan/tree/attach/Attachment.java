@@ -6,6 +6,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
@@ -93,6 +94,8 @@ public final class Attachment implements TreeProtocol {
         parts.rootDuty.tick();
         parts.roster.tick();
         parts.audit.tick();
+        parts.linkSurvey.tick();
+        parts.sites.tick();
         parts.reports.tick();
         parts.improvement.tick();
         parts.departure.tick();
@@ -118,6 +121,7 @@ public final class Attachment implements TreeProtocol {
         next = Math.min(next, parts.reports.nextWakeNanos());
         next = Math.min(next, parts.idle.nextWakeNanos());
         next = Math.min(next, parts.audit.nextWakeNanos());
+        next = Math.min(next, Math.min(parts.sites.nextWakeNanos(), parts.linkSurvey.nextWakeNanos()));
         return Math.min(next, parts.improvement.nextWakeNanos());
     }
 
@@ -273,6 +277,25 @@ public final class Attachment implements TreeProtocol {
     /** Whether a member is below this node. */
     public boolean hasInSubtree(NodeId member) {
         return parts.roster.contains(member);
+    }
+
+    /** The child in whose subtree a member is; empty if it is not below this node. */
+    public Optional<NodeId> childTowards(NodeId member) {
+        return Optional.ofNullable(parts.roster.via(member));
+    }
+
+    /** This node's site. */
+    public Site site() {
+        return parts.context.site();
+    }
+
+    /** The site of the parent or of a member of the subtree; empty for other members, and for those of a version without sites. */
+    public Optional<Site> siteOf(NodeId member) {
+        return parts.place.hasParent(member)
+                ? parts.place.parentSite()
+                : parts.roster
+                        .memberRecord(member)
+                        .flatMap(known -> known.member().site());
     }
 
     /** Members of the subtree, this node not counted. */

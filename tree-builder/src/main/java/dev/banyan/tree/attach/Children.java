@@ -3,6 +3,7 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.site.SiteMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,11 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class Children {
     /** A child whose link is open. */
     static final class Child {
-        final Member member;
+        /** Changes with its site. */
+        Member member;
+
         /** Grows when the child has tried to move and stayed. */
         long attachNumber;
 
         long rttNanos;
+
+        /** The shortest round trip measured on the link: queues only ever add to it. */
+        long leastRttNanos = Long.MAX_VALUE;
+
         int freeSlots;
         Coordinate coordinate;
         long askedToMoveAtNanos = Long.MIN_VALUE;
@@ -37,10 +44,14 @@ final class Children {
         /** Where a child that only dials out was last told to go if this node is lost. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
 
+        /** What it has last reported of the links in its subtree. */
+        SiteMessage.Links links = SiteMessage.Links.NONE;
+
         Child(Member member, long attachNumber, long rttNanos, Coordinate coordinate) {
             this.member = member;
             this.attachNumber = attachNumber;
             this.rttNanos = rttNanos;
+
             this.freeSlots = member.slots();
             this.coordinate = coordinate;
         }
@@ -228,7 +239,8 @@ final class Children {
                     child.member.slots(),
                     child.freeSlots,
                     roster.size(child.id()),
-                    child.coordinate));
+                    child.coordinate,
+                    child.member.site()));
         }
         hints.sort(Comparator.comparingLong(ChildHint::rttNanos).thenComparing(ChildHint::child));
         return hints;

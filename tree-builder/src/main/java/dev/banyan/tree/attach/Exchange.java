@@ -63,8 +63,7 @@ final class Exchange {
 
     /** What the taker saves itself; 0 if that is not worth a move. */
     private long saved(Taker taker, CandidateTable.Known parent, Position stands) {
-        long saved =
-                taker.alternativeNanos(cost) - cost.nanos(stands.delayNanos(), parent.rttNanos, taker.subtreeSize());
+        long saved = taker.alternativeNanos(cost) - cost.nanos(stands, parent.rttNanos, taker.subtreeSize());
         return saved > margin.nanos(stands.delayNanos() + parent.rttNanos / 2) ? saved : 0;
     }
 }

@@ -139,12 +139,16 @@ final class FailoverDuty {
             Child successorAsChild = children.get(successor.id());
             long rtt = successorAsChild == null ? 0 : successorAsChild.rttNanos;
             int slots = successorAsChild == null ? successor.slots() : successorAsChild.freeSlots;
-            return FailoverPlanner.plan(successor.id(), successor.dataAddress(), rtt, slots, children.dialable());
+            return FailoverPlanner.plan(
+                    new FailoverPlanner.Anchor(successor.id(), successor.dataAddress(), successor.site(), rtt, slots),
+                    children.dialable());
         }
         @Nullable NodeId grandparent = place.parent();
         return grandparent == null
                 ? given
                 : FailoverPlanner.plan(
-                        grandparent, place.parentAddress(), place.parentRttNanos(), 1, children.dialable());
+                        new FailoverPlanner.Anchor(
+                                grandparent, place.parentAddress(), place.parentSite(), place.parentRttNanos(), 1),
+                        children.dialable());
     }
 }

@@ -3,24 +3,38 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.attach.AttachMessage.Assignment;
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Where each child goes if this node is lost: a degree-bounded tree over {grandparent, children}, so that the children need not
  * ask around. Proactive parent switch, Yang and Fei 2004 (known from summaries); deviation: grown greedily by least estimated
  * delay as in the Compact Tree, with the way over this node as the estimate between two children that never measured each other.
+ * A target in the child's own site is preferred.
  */
 final class FailoverPlanner {
+    /**
+     * The member below which the orphans attach.
+     *
+     * @param dataAddress where it accepts links; empty if unknown
+     * @param rttNanos from this node to it
+     * @param slots the slots that it will have: the one that this node leaves free, or those of the successor
+     */
+    record Anchor(NodeId node, String dataAddress, Optional<Site> site, long rttNanos, int slots) {}
+
     private static final class Spot {
         final NodeId node;
         final String dataAddress;
+        final Optional<Site> site;
         final long toHereNanos;
         final long delayNanos;
         int free;
 
-        Spot(NodeId node, String dataAddress, long toHereNanos, long delayNanos, int free) {
+        Spot(NodeId node, String dataAddress, Optional<Site> site, long toHereNanos, long delayNanos, int free) {
+            this.site = site;
             this.node = node;
             this.dataAddress = dataAddress;
             this.toHereNanos = toHereNanos;
@@ -35,18 +49,15 @@ final class FailoverPlanner {
      * Assigns a new parent to each child.
      *
      * @param anchor the new top of the orphans: the grandparent, or the successor of a root
-     * @param anchorAddress where it accepts links; empty if unknown
-     * @param anchorRttNanos from this node to it
-     * @param anchorSlots slots it will have: the one this node leaves free, or those of the successor
      * @return parents before their children; an anchor that is itself a child is not assigned
      */
-    static List<Assignment> plan(
-            NodeId anchor, String anchorAddress, long anchorRttNanos, int anchorSlots, Collection<Child> children) {
+    static List<Assignment> plan(Anchor anchor, Collection<Child> children) {
         List<Spot> spots = new ArrayList<>();
-        spots.add(new Spot(anchor, anchorAddress, anchorRttNanos / 2, 0, anchorSlots));
+        spots.add(
+                new Spot(anchor.node(), anchor.dataAddress(), anchor.site(), anchor.rttNanos() / 2, 0, anchor.slots()));
         List<Child> open = new ArrayList<>();
         for (Child child : children) {
-            if (!child.id().equals(anchor)) {
+            if (!child.id().equals(anchor.node())) {
                 open.add(child);
             }
         }
@@ -58,8 +69,9 @@ final class FailoverPlanner {
             for (Child child : open) {
                 for (Spot spot : spots) {
                     long delay = spot.delayNanos + spot.toHereNanos + child.rttNanos / 2;
-                    if (spot.free > 0 && delay < best) {
-                        best = delay;
+                    long cost = delay + ParentCost.betweenNanos(child.member.site(), spot.site);
+                    if (spot.free > 0 && cost < best) {
+                        best = cost;
                         bestChild = child;
                         bestSpot = spot;
                     }
@@ -69,10 +81,11 @@ final class FailoverPlanner {
             bestSpot.free--;
             open.remove(bestChild);
             plan.add(new Assignment(bestChild.id(), bestSpot.node, bestSpot.dataAddress));
-            long delay = best == Long.MAX_VALUE ? bestSpot.toHereNanos + bestChild.rttNanos / 2 : best;
+            long delay = bestSpot.delayNanos + bestSpot.toHereNanos + bestChild.rttNanos / 2;
             spots.add(new Spot(
                     bestChild.id(),
                     bestChild.member.dataAddress(),
+                    bestChild.member.site(),
                     bestChild.rttNanos / 2,
                     delay,
                     bestChild.freeSlots));

@@ -11,6 +11,7 @@ import dev.banyan.tree.protocol.PlaceReason;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeEvent.Cause;
 import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.site.SiteMessage;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     public @Nullable Void received(Input.Received input) {
         if (started && input.message() instanceof AttachMessage message) {
             timersStand = messages.handle(input.from(), message);
+        } else if (started && input.message() instanceof SiteMessage message) {
+            parts.sites.received(input.from(), message);
         }
         return null;
     }
@@ -129,6 +132,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
                 new MembershipRecord(
                         reservation.member(), reservation.attachNumber(), Optional.of(context.id()), false, false));
         parts.rootDuty.greet(peer);
+        parts.sites.greet(peer);
+        parts.linkSurvey.changed();
         parts.failover.refresh();
         parts.failover.sendTo(peer);
         Child displaced = reservation.displaces().map(parts.children::get).orElse(null);
@@ -217,6 +222,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         Child child = parts.children.get(input.peer());
         if (child != null) {
             child.rttNanos = input.rttNanos();
+            child.leastRttNanos = Math.min(child.leastRttNanos, input.rttNanos());
+            parts.linkSurvey.changed();
         } else if (parts.place.hasParent(input.peer())) {
             parts.place.parentRtt(input.rttNanos());
         }
@@ -226,6 +233,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     @Override
     public @Nullable Void movesHeld(Input.MovesHeld input) {
         parts.improvement.hold(input.held());
+        parts.sites.hold(input.held());
         return null;
     }
 
@@ -252,6 +260,12 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
 
     @Override
     public @Nullable Void idleChanged(Input.IdleChanged input) {
+        return null;
+    }
+
+    @Override
+    public @Nullable Void siteLabelled(Input.SiteLabelled input) {
+        parts.sites.labelled(input.site());
         return null;
     }
 }

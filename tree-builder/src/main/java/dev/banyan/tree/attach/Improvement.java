@@ -22,6 +22,7 @@ final class Improvement {
 
     private long nextNanos = Long.MAX_VALUE;
     private @Nullable NodeId promised;
+    private List<NodeId> advised = List.of();
 
     Improvement(AttachParts parts) {
         this.parts = parts;
@@ -52,6 +53,22 @@ final class Improvement {
     /** A place under that node is about to become free for this one: the next look asks there. */
     void promised(NodeId node) {
         promised = node;
+    }
+
+    /** The root has named parents in a nearer site. It repeats that, so advice that comes at a bad time is dropped. */
+    void advise(List<NodeId> parents) {
+        boolean busy = held || parts.departure.isLeaving() || parts.search.isActive();
+        if (!busy && parts.place.parent() != null && !parts.children.hasReservations()) {
+            advised = parents;
+            long costNanos = parts.place.costNanos(parts.cost, parts.roster.size() + 1);
+            parts.search.begin(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), List.of());
+            advised = List.of();
+        }
+    }
+
+    /** The only peers to probe in the search that is beginning; empty if there is no advice. */
+    List<NodeId> advised() {
+        return advised;
     }
 
     Optional<NodeId> promised() {
@@ -132,13 +149,18 @@ final class Improvement {
         Child roomiest = null;
         for (Child child : parts.children.dialable()) {
             boolean nearer = child.freeSlots > 1 && (roomiest == null || child.rttNanos < roomiest.rttNanos);
-            if (child != smallest && nearer) {
+            if (smallest != null && child != smallest && nearer && !leavesItsSite(smallest, child)) {
                 roomiest = child;
             }
         }
         if (smallest != null && roomiest != null) {
             askToMove(smallest, roomiest.id());
         }
+    }
+
+    private boolean leavesItsSite(Child moved, Child target) {
+        return ParentCost.betweenNanos(moved.member.site(), target.member.site())
+                > ParentCost.betweenNanos(moved.member.site(), context.self.site());
     }
 
     boolean isBeingMoved(Child child) {

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  * among the parents that are near enough and in proportion to their free slots, so that nodes which search at the same time spread out.
  */
 final class OutboundChoice {
-    /** A parent is near if it costs at most this many times the least cost, plus {@link #NEAR_NANOS}. */
-    private static final int NEAR_FACTOR = 2;
+    /** A parent is near if it costs at most {@link #NEAR_NANOS} more than twice the least cost, and is not in a more distant site. */
+    private static final long DOUBLED_NANOS_MAX = ParentCost.SITE_STEP_NANOS / 2;
 
     private static final long NEAR_NANOS = 25_000_000;
     /** The smallest difference in free slots that is worth a move. A move reduces it by 2. */
@@ -116,11 +116,11 @@ final class OutboundChoice {
     }
 
     private long costNanos(Known known, Position position) {
-        return cost.nanos(position.delayNanos(), known.rttNanos, 1);
+        return cost.nanos(position, known.rttNanos, 1);
     }
 
     private static boolean isNear(long costNanos, long leastNanos) {
-        return costNanos <= NEAR_FACTOR * leastNanos + NEAR_NANOS;
+        return costNanos <= leastNanos + Math.min(leastNanos, DOUBLED_NANOS_MAX) + NEAR_NANOS;
     }
 
     /** One of the near options, with a probability in proportion to its free slots. */

@@ -68,7 +68,7 @@ final class ParentChoice {
             if (known == null || known.position == null) {
                 continue;
             }
-            long nanos = cost.nanos(known.position.delayNanos(), known.rttNanos, subtreeSize);
+            long nanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
             Verdict verdict = verdict(goal, known, nanos, place);
             // Whether it may be asked at all comes last, since it takes longest to tell.
             if (verdict == Verdict.COSTS_MORE) {

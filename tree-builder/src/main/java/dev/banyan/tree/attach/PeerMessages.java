@@ -46,6 +46,9 @@ final class PeerMessages implements AttachMessage.Visitor {
 
     @Override
     public void probeReply(AttachMessage.ProbeReply message) {
+        if (parts.linkSurvey.takes(from, message)) {
+            return;
+        }
         long searchWakeNanos = parts.search.nextWakeNanos();
         parts.claims.answered(from);
         parts.probes.onReply(from, message).ifPresent(parts.search::onProbed);
@@ -179,6 +182,8 @@ final class PeerMessages implements AttachMessage.Visitor {
         for (MembershipRecord memberRecord : message.memberRecords()) {
             if (memberRecord.member().id().equals(from)) {
                 child.attachNumber = Math.max(child.attachNumber, memberRecord.attachNumber());
+                child.member =
+                        memberRecord.member().site().map(child.member::in).orElse(child.member);
             }
         }
         parts.roster.apply(from, message.memberRecords());

@@ -4,7 +4,9 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ final class Place {
     private List<NodeId> pathToParent = List.of();
     private long parentDelayNanos;
     private @Nullable Coordinate parentCoordinate;
+    private Optional<Site> parentSite = Optional.empty();
     private long beaconNumber;
     private long beaconAtNanos;
     private long followedAtNanos;
@@ -115,6 +118,15 @@ final class Place {
         return parentCoordinate;
     }
 
+    /** Empty if the parent runs a version without sites. */
+    Optional<Site> parentSite() {
+        return parentSite;
+    }
+
+    void parentSite(Site site) {
+        parentSite = Optional.of(site);
+    }
+
     /** The way from the root to this node's parent; empty at the root. */
     List<NodeId> pathToParent() {
         return pathToParent;
@@ -131,7 +143,7 @@ final class Place {
 
     /** What this place costs a node with a subtree of that size. */
     long costNanos(ParentCost cost, int subtreeSize) {
-        return isRoot() ? 0 : cost.nanos(parentDelayNanos, parentRttNanos, subtreeSize);
+        return isRoot() ? 0 : cost.nanos(parentDelayNanos, parentRttNanos, subtreeSize) + cost.ofSiteNanos(parentSite);
     }
 
     boolean isAttached() {
@@ -247,6 +259,7 @@ final class Place {
         parentRttNanos = rttNanos;
         parentDelayNanos = position.delayNanos();
         parentCoordinate = position.coordinate();
+        parentSite = position.site();
         position.root().filter(r -> !r.id().equals(context.id())).ifPresent(this::followRoot);
         if (isRoot()) {
             root = null;

@@ -121,13 +121,14 @@ final class PlaceChanges {
     }
 
     void attachedTo(Found found) {
-        long costNanos = parts.cost.nanos(found.position().delayNanos(), found.rttNanos(), parts.roster.size() + 1);
+        long costNanos = parts.cost.nanos(found.position(), found.rttNanos(), parts.roster.size() + 1);
         Optional<NodeId> oldRoot = Optional.ofNullable(place.root()).map(Member::id);
         NodeId old = leaveParent("moved to " + found.node());
         place.follow(found.node(), found.dataAddress(), found.rttNanos(), found.position());
         parts.rootDuty.stop();
         parts.idle.placeChanged(isOptimisation(found.goal().cause()));
         parts.reports.beginAnew();
+        parts.linkSurvey.beginAnew();
         parts.improvement.beginAnew();
         tellParentChanged(
                 old,
@@ -204,6 +205,7 @@ final class PlaceChanges {
         }
         parts.rootDuty.pollSoon();
         parts.handover.childGone(child);
+        parts.linkSurvey.changed();
         parts.failover.refresh();
     }
 }

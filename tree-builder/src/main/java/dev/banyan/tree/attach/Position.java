@@ -2,6 +2,7 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param freeSlots children it would still take from joiners
  * @param freeOrphanSlots children it would still take from orphans
  * @param coordinate where it is in the space of round trips
+ * @param site absent from a version without sites
  */
 public record Position(
         Optional<Member> root,
@@ -21,7 +23,19 @@ public record Position(
         long delayNanos,
         int freeSlots,
         int freeOrphanSlots,
-        Coordinate coordinate) {
+        Coordinate coordinate,
+        Optional<Site> site) {
+    /** As version 4 sends it. */
+    public Position(
+            Optional<Member> root,
+            boolean attached,
+            long delayNanos,
+            int freeSlots,
+            int freeOrphanSlots,
+            Coordinate coordinate) {
+        this(root, attached, delayNanos, freeSlots, freeOrphanSlots, coordinate, Optional.empty());
+    }
+
     /** How long it is in a message, in bytes. */
     int wireBytes() {
         return WireBytes.RECORD
@@ -30,7 +44,8 @@ public record Position(
                 + WireBytes.of(delayNanos)
                 + WireBytes.of(freeSlots)
                 + WireBytes.of(freeOrphanSlots)
-                + coordinate.wireBytes();
+                + coordinate.wireBytes()
+                + WireBytes.of(site, Site::wireBytes);
     }
 
     /** Whether an attach request of that urgency could be accepted. */

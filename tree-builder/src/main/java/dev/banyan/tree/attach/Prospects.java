@@ -48,7 +48,8 @@ final class Prospects {
             }
             boolean isStale = context.now() - known.positionAtNanos > staleNanos;
             long delay = isStale ? leastDelayNanos(top, position) : position.delayNanos();
-            long nanos = cost.nanos(delay, leastRttNanos(known, position), subtreeSize);
+            long nanos =
+                    cost.nanos(delay, leastRttNanos(known, position), subtreeSize) + cost.ofSiteNanos(position.site());
             if (nanos >= boundNanos || !isUsable.test(known.node)) {
                 continue;
             }
@@ -70,7 +71,8 @@ final class Prospects {
         long delay = parent.delayNanos() + hint.rttNanos() / 2;
         Known child = table.get(hint.child());
         boolean mayHelp = hint.freeSlots() > 0 || child == null || !child.isFruitless(context.now());
-        return mayHelp && cost.nanos(delay, leastRttNanos(hint), subtreeSize) < boundNanos;
+        return mayHelp
+                && cost.nanos(delay, leastRttNanos(hint), subtreeSize) + cost.ofSiteNanos(hint.site()) < boundNanos;
     }
 
     private @Nullable Position positionOf(NodeId node) {

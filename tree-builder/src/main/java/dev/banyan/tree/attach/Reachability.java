@@ -48,8 +48,12 @@ final class Reachability {
 
     private void stepDown() {
         Member self = context.self;
-        context.self =
-                new Member(self.id(), new Rank(Integer.MIN_VALUE, self.rank().age(), self.id()), 0, self.dataAddress());
+        context.self = new Member(
+                self.id(),
+                new Rank(Integer.MIN_VALUE, self.rank().age(), self.id()),
+                0,
+                self.dataAddress(),
+                self.site());
         parts.children.cancelReservations();
         context.tell(new TreeEvent.FoundUnreachable(self.id()));
         // A request that is under way carries the old rank and slots.

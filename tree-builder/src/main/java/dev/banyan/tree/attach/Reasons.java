@@ -51,7 +51,7 @@ final class Reasons {
             CandidateTable.Known known = table.get(node);
             if (known != null && known.position != null && !node.equals(wanted.node())) {
                 long delay = known.position.delayNanos();
-                long nanos = cost.nanos(delay, known.rttNanos, subtreeSize);
+                long nanos = cost.nanos(known.position, known.rttNanos, subtreeSize);
                 Verdict verdict = ParentChoice.verdict(goal, known, nanos, place);
                 others.add(option(node, verdict, delay, known.rttNanos, nanos));
             }

@@ -20,6 +20,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     private @Nullable Member best;
 
     private long refused;
+    private long revision;
 
     SubtreeMembers(AttachContext context, Place place) {
         super(context.id(), context.settings.rosterLimit(), context.settings.orphanGrace());
@@ -37,6 +38,11 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         if (place.isRoot()) {
             dropNews();
         }
+    }
+
+    /** Increases whenever a member comes, moves, changes its site or goes. */
+    long revision() {
+        return revision;
     }
 
     /** Membership records refused because the roster was at its bound. */
@@ -81,6 +87,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         if (now.equals(before)) {
             return;
         }
+        revision++;
         if (before != null && !before.member().equals(now.member())) {
             best = null;
         } else if (best != null || size() == 1) {
@@ -91,6 +98,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
 
     @Override
     protected void forgotten(MembershipRecord last, Loss loss) {
+        revision++;
         if (last.member().equals(best)) {
             best = null;
         }

@@ -90,8 +90,18 @@ final class Takeover {
         boolean ancestor = taker.place().pathContains(hint.child());
         // Without a spare slot the child moves first, so it must not be above this node.
         boolean childFirst = !ancestor && (taker.moves() || taker.hasNothingElse());
-        if (taker.freeSlots() > 0 && (spare || childFirst)) {
+        boolean childStaysNear = ParentCost.betweenNanos(hint.site(), context.self.site())
+                <= ParentCost.betweenNanos(hint.site(), stands.site());
+        boolean needed = !taker.moves() && taker.hasNothingElse();
+        if (taker.freeSlots() > 0 && (spare || childFirst) && (childStaysNear || needed)) {
             way = way.orBetter(changeBelow(taker, parent, stands, hint), Optional.empty());
+        }
+        if (cost.ofSiteNanos(stands.site())
+                        + cost.ofSiteNanos(hint.site())
+                        + cost.ofSiteNanos(taker.place().parentSite())
+                > 0) {
+            // An exchange could take the child out of its site.
+            return way;
         }
         Optional<NodeId> left = Optional.ofNullable(taker.place().parent());
         if (taker.moves() && !spare && !ancestor && left.isPresent()) {
@@ -127,8 +137,7 @@ final class Takeover {
     private long changeBelow(
             Taker taker, CandidateTable.Known parent, Position stands, ChildHint hint, long childRttNanos) {
         long mine = stands.delayNanos() + parent.rttNanos / 2;
-        long saved =
-                taker.alternativeNanos(cost) - cost.nanos(stands.delayNanos(), parent.rttNanos, taker.subtreeSize());
+        long saved = taker.alternativeNanos(cost) - cost.nanos(stands, parent.rttNanos, taker.subtreeSize());
         long least = margin.nanos(mine);
         if (saved <= least) {
             return 0;

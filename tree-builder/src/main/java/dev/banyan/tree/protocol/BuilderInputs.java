@@ -52,4 +52,9 @@ public abstract class BuilderInputs implements Input.Visitor<Boolean> {
     public Boolean idleChanged(Input.IdleChanged input) {
         return false;
     }
+
+    @Override
+    public Boolean siteLabelled(Input.SiteLabelled input) {
+        return false;
+    }
 }

@@ -145,6 +145,14 @@ public sealed interface Input {
         }
     }
 
+    /** The node's site label has changed; {@link Site#NONE} if it has none any more. */
+    record SiteLabelled(Site site) implements Input {
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.siteLabelled(this);
+        }
+    }
+
     /** The node wants to leave the group gracefully; answered by the effect Left. */
     record LeaveRequested() implements Input {
         @Override
@@ -182,6 +190,8 @@ public sealed interface Input {
         R starved(Starved input);
 
         R idleChanged(IdleChanged input);
+
+        R siteLabelled(SiteLabelled input);
 
         R leaveRequested(LeaveRequested input);
     }

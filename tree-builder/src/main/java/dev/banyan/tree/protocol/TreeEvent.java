@@ -62,6 +62,9 @@ public sealed interface TreeEvent {
     /** This node follows another root now (perhaps itself). */
     record RootChanged(NodeId root) implements TreeEvent {}
 
+    /** This node is in another site now. */
+    record SiteChanged(Site site) implements TreeEvent {}
+
     /** A member is in this node's subtree, under that parent. */
     record MemberAttached(Member member, NodeId parent) implements TreeEvent {}
 

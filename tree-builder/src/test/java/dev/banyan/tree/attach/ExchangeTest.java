@@ -14,6 +14,7 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +30,7 @@ class ExchangeTest {
     private final AttachContext context = new AttachContext(Stand.member("me"), settings, new SplittableRandom(1));
     private final Place place = new Place(context);
     private final MoveMargin margin = new MoveMargin(settings);
-    private final ParentCost cost = new ParentCost(settings);
+    private final ParentCost cost = new ParentCost(settings, () -> Site.NONE);
     private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, margin, vivaldi);
     private final Exchange exchange = new Exchange(margin, cost, vivaldi);

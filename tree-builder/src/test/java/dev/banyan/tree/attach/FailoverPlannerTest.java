@@ -9,6 +9,7 @@ import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ class FailoverPlannerTest {
     @Test
     void theNearestChildGoesToTheGrandparentAndTheOthersWhereItIsNearest() {
         List<Assignment> plan = FailoverPlanner.plan(
-                id("g"), "g:1", 40 * MILLI, 1, List.of(child("a", 10, 4), child("b", 30, 4), child("c", 50, 4)));
+                new FailoverPlanner.Anchor(id("g"), "g:1", Optional.empty(), 40 * MILLI, 1),
+                List.of(child("a", 10, 4), child("b", 30, 4), child("c", 50, 4)));
         assertThat(plan.get(0)).isEqualTo(new Assignment(id("a"), id("g"), "g:1"));
         assertThat(plan).hasSize(3).extracting(Assignment::child).containsExactly(id("a"), id("b"), id("c"));
         assertThat(plan.subList(1, 3)).allSatisfy(a -> assertThat(a.target()).isNotEqualTo(id("g")));
@@ -42,7 +44,8 @@ class FailoverPlannerTest {
             }
             free.put(id("g"), 1);
             List<NodeId> placed = new ArrayList<>(List.of(id("g")));
-            for (Assignment a : FailoverPlanner.plan(id("g"), "g:1", 10 * MILLI, 1, children)) {
+            for (Assignment a : FailoverPlanner.plan(
+                    new FailoverPlanner.Anchor(id("g"), "g:1", Optional.empty(), 10 * MILLI, 1), children)) {
                 assertThat(placed)
                         .as("round " + round + ": parents before their children")
                         .contains(a.target());
@@ -57,14 +60,17 @@ class FailoverPlannerTest {
 
     @Test
     void anSuccessorThatIsAChildItselfIsNotAssigned() {
-        List<Assignment> plan =
-                FailoverPlanner.plan(id("a"), "a:1", 10 * MILLI, 3, List.of(child("a", 10, 3), child("b", 20, 4)));
+        List<Assignment> plan = FailoverPlanner.plan(
+                new FailoverPlanner.Anchor(id("a"), "a:1", Optional.empty(), 10 * MILLI, 3),
+                List.of(child("a", 10, 3), child("b", 20, 4)));
         assertThat(plan).containsExactly(new Assignment(id("b"), id("a"), "a:1"));
     }
 
     @Test
     void withoutAnyFreeSlotTheSuccessorIsAskedAllTheSame() {
-        List<Assignment> plan = FailoverPlanner.plan(id("g"), "g:1", 10 * MILLI, 0, List.of(child("a", 10, 0)));
+        List<Assignment> plan = FailoverPlanner.plan(
+                new FailoverPlanner.Anchor(id("g"), "g:1", Optional.empty(), 10 * MILLI, 0),
+                List.of(child("a", 10, 0)));
         assertThat(plan).containsExactly(new Assignment(id("a"), id("g"), "g:1"));
     }
 }

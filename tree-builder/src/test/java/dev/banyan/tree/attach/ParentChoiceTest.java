@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.attach.ParentChoice.Choice;
 import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent.Cause;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ class ParentChoiceTest {
     private final AttachSettings settings = Stand.settings();
     private final AttachContext context = new AttachContext(Stand.member("me"), settings, new SplittableRandom(1));
     private final MoveMargin margin = new MoveMargin(settings);
-    private final ParentCost cost = new ParentCost(settings);
+    private final ParentCost cost = new ParentCost(settings, () -> Site.NONE);
     private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, margin, vivaldi);
     private final ParentChoice choice = new ParentChoice(

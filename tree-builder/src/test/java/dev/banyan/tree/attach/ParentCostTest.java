@@ -3,11 +3,12 @@ package dev.banyan.tree.attach;
 import static dev.banyan.tree.attach.Stand.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.Site;
 import org.junit.jupiter.api.Test;
 
 class ParentCostTest {
     private final AttachSettings settings = Stand.settings();
-    private final ParentCost cost = new ParentCost(settings);
+    private final ParentCost cost = new ParentCost(settings, () -> Site.NONE);
 
     @Test
     void ofTwoParentsWithTheSameDelayThroughThemTheNearerOneIsCheaper() {

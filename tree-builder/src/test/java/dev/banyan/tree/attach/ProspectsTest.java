@@ -10,6 +10,7 @@ import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +28,8 @@ class ProspectsTest {
             new Member(Stand.ME, new Rank(0, 1, Stand.ME), 4, "me:1"), settings, new SplittableRandom(1));
     private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, new MoveMargin(settings), vivaldi);
-    private final Prospects prospects = new Prospects(context, table, new ParentCost(settings), vivaldi);
+    private final Prospects prospects =
+            new Prospects(context, table, new ParentCost(settings, () -> Site.NONE), vivaldi);
 
     private List<NodeId> within() {
         return prospects.within(BOUND, 1000, STALE, member("old"), node -> true);

@@ -62,6 +62,7 @@ class PureCoresTest {
         "dev.banyan.tree.protocol",
         "dev.banyan.tree.latency",
         "dev.banyan.tree.roster",
+        "dev.banyan.tree.site",
         "dev.banyan.tree.attach",
         "dev.banyan.tree.forest",
         "dev.banyan.tree.planned",

@@ -23,6 +23,7 @@ import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
@@ -161,6 +162,18 @@ public interface AdminBackend {
 
     /** Returns the roles of the group's members, by name. */
     Map<String, NodeRole> roles();
+
+    /** Returns the sites of the group's members, by name; an empty string for none. */
+    Map<String, String> sites();
+
+    /** Asks the members from whom they have received a transfer's content. */
+    CompletionStage<TransferLinks> links(String id);
+
+    /** Returns the limit on transfers to other sites, in bits per second; 0 for none. */
+    long crossSiteLimit();
+
+    /** Changes that limit. */
+    void crossSiteLimit(long bitsPerSecond);
 
     /** Returns the live members whose labels the node has received. */
     Set<String> membersWithKnownLabels();

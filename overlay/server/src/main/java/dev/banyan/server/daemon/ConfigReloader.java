@@ -33,6 +33,7 @@ final class ConfigReloader {
     private static final String UP = "link.up-limit";
     private static final String DOWN = "link.down-limit";
     private static final String SOURCE = "bulk.source-limit";
+    private static final String CROSS_SITE = "bulk.cross-site-limit";
     private static final String LOG_LEVEL = "log-level";
     private static final String LABELS = "labels.";
     private static final Set<String> CERTIFICATES =
@@ -114,6 +115,7 @@ final class ConfigReloader {
         return key.equals(UP)
                 || key.equals(DOWN)
                 || key.equals(SOURCE)
+                || key.equals(CROSS_SITE)
                 || key.equals(LOG_LEVEL)
                 || key.startsWith(LABELS)
                 || (encrypted && CERTIFICATES.contains(key));
@@ -131,6 +133,9 @@ final class ConfigReloader {
         }
         if (changed.stream().anyMatch(key -> key.startsWith(LABELS))) {
             group.relabel(settings.group().labels());
+        }
+        if (changed.contains(CROSS_SITE)) {
+            node.crossSiteLimit(settings.bulk().crossSiteLimitBitsPerSecond());
         }
         if (changed.contains(LOG_LEVEL)) {
             process.logLevel(settings.logLevel());

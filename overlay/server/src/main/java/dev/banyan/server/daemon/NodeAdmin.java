@@ -28,6 +28,7 @@ import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.HookLine;
@@ -35,6 +36,7 @@ import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
@@ -134,7 +136,13 @@ final class NodeAdmin implements AdminBackend {
         survey.members().forEach(member -> members.put(member.name(), member));
         List<TreeReport.Node> nodes = new ArrayList<>();
         Map<String, NodeRole> roles = group.roles();
-        survey.members().forEach(member -> nodes.add(nodeOf(member, depth(member, members), roles.get(member.name()))));
+        Map<String, String> sites = group.sites();
+        survey.members()
+                .forEach(member -> nodes.add(nodeOf(
+                        member,
+                        depth(member, members),
+                        roles.get(member.name()),
+                        sites.getOrDefault(member.name(), ""))));
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
@@ -159,7 +167,7 @@ final class NodeAdmin implements AdminBackend {
         return -1;
     }
 
-    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth, @Nullable NodeRole role) {
+    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth, @Nullable NodeRole role, String site) {
         List<TreeReport.Link> links = member.neighbours().stream()
                 .map(n -> new TreeReport.Link(
                         n.name(),
@@ -185,14 +193,15 @@ final class NodeAdmin implements AdminBackend {
                 JsonNumbers.orNull(member.coordinateErrorP50()),
                 member.fanOut(),
                 links,
-                role == null ? null : role.text());
+                role == null ? null : role.text(),
+                site.isEmpty() ? null : site);
     }
 
     @Override
     public Optional<CompletionStage<WhyReport>> why(String member) {
         return group.why(member)
                 .map(change -> change.thenApply(last ->
-                        new WhyReport(member, last.flatMap(JournalEntries::of).orElse(null))));
+                        WhyReport.of(member, last.flatMap(JournalEntries::of).orElse(null), group.sites())));
     }
 
     @Override
@@ -203,6 +212,26 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public NodeLimits limits(UnaryOperator<NodeLimits> change) {
         return node.changeLimits(change);
+    }
+
+    @Override
+    public long crossSiteLimit() {
+        return node.crossSiteLimit();
+    }
+
+    @Override
+    public void crossSiteLimit(long bitsPerSecond) {
+        node.crossSiteLimit(bitsPerSecond);
+    }
+
+    @Override
+    public Map<String, String> sites() {
+        return group.sites();
+    }
+
+    @Override
+    public CompletionStage<TransferLinks> links(String id) {
+        return group.traffic(id).thenApply(traffic -> TransferLinks.of(traffic, group.sites()));
     }
 
     @Override
@@ -260,7 +289,8 @@ final class NodeAdmin implements AdminBackend {
                                                 r.detail(),
                                                 r.hook().map(HookLine::of).orElse(null)))
                                         .toList()
-                                : List.of(self(status))));
+                                : List.of(self(status)),
+                        CrossSite.ifSeveral(group.sites())));
     }
 
     private TransferMembers.Member self(TransferStatus status) {

@@ -9,6 +9,7 @@ import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -163,6 +166,7 @@ final class SubmittedTransfers {
                 List.of(),
                 null,
                 null,
+                null,
                 null));
     }
 
@@ -230,7 +234,21 @@ final class SubmittedTransfers {
                                 p.hooks().failed(),
                                 failures),
                 dryRun,
-                transfer.rollbackVersion().orElse(null));
+                transfer.rollbackVersion().orElse(null),
+                crossSite(dryRun));
+    }
+
+    /** A dry run estimates for each other site what the member there needs that lacks most. */
+    private @Nullable CrossSite crossSite(SendReport.@Nullable DryRun dryRun) {
+        Map<String, String> sites = group.sites();
+        CrossSite unmeasured = CrossSite.ifSeveral(sites);
+        if (unmeasured == null || dryRun == null) {
+            return unmeasured;
+        }
+        SortedMap<String, Long> bySite = new TreeMap<>();
+        dryRun.lacking().forEach(lack -> bySite.merge(sites.getOrDefault(lack.member(), ""), lack.bytes(), Math::max));
+        bySite.remove(sites.getOrDefault(nodeName, ""));
+        return CrossSite.of(bySite, dryRun.older().size());
     }
 
     private SendReport.DryRun dryRun(TransferResult result, SendOptions options) {

@@ -2,9 +2,11 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +86,7 @@ final class FetchLeases {
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
     private final CacheLookup cacheLookup;
+    private final KeeperChoice keeperChoice = new KeeperChoice();
     /** How long a member without a parent waits for a way back, if most of the group is not below it. */
     private final long cutOffNanos;
 
@@ -156,6 +159,7 @@ final class FetchLeases {
         } else if (topSinceNanos == TreeProtocol.NEVER) {
             topSinceNanos = nowNanos;
         }
+        keeperChoice.decide(nowNanos, (key, keeper) -> grantToKeeper(key, keeper, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
         fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
@@ -180,7 +184,7 @@ final class FetchLeases {
         if (offer != null && !offer.takesPart) {
             want.heardNanos = nowNanos;
             lifecycle.take(offer);
-            planning.taken(offer);
+            planning.taken(offer, nowNanos);
         }
         if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
             want.saidNanos = nowNanos;
@@ -210,7 +214,7 @@ final class FetchLeases {
 
     /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
-        long next = TreeProtocol.NEVER;
+        long next = keeperChoice.nextWakeNanos();
         for (Map.Entry<String, Want> entry : wants.entrySet()) {
             Want want = entry.getValue();
             boolean stalled = isStalled(want, nowNanos);
@@ -289,6 +293,8 @@ final class FetchLeases {
         last = Math.max(last, offer == null ? 0 : grantOf(offer));
         tellGranted(key, new Fetch(claim.member(), last + 1, false, nowNanos), nowNanos);
         if (offer == null && !claim.preloads()) {
+            keeperChoice.forget(key);
+            roster.holders.forget(key);
             cacheLookup.seek(key, null);
         }
     }
@@ -302,8 +308,22 @@ final class FetchLeases {
     void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
         Fetch fetch = fetches.get(message.key());
         boolean decides = cacheLookup.found(message, via, nowNanos);
-        if (decides && fetch != null && !fetch.whole() && !fetch.member().equals(message.member())) {
-            tellGranted(message.key(), new Fetch(message.member(), fetch.grant() + 1, false, nowNanos), nowNanos);
+        if (decides && fetch != null) {
+            Site site = roster.siteOf(message.member());
+            roster.holders.add(message.key(), site, message.member());
+            Optional.ofNullable(transfers.fetched(message.key())).ifPresent(offer -> offer.schedule.rosterChanged());
+            keeperChoice.offer(
+                    message.key(),
+                    message.member(),
+                    roster.siteOf(fetch.member()).distanceTo(site),
+                    nowNanos);
+        }
+    }
+
+    private void grantToKeeper(String key, NodeId keeper, long nowNanos) {
+        Fetch fetch = fetches.get(key);
+        if (fetch != null && !fetch.whole() && !fetch.member().equals(keeper)) {
+            tellGranted(key, new Fetch(keeper, fetch.grant() + 1, false, nowNanos), nowNanos);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.coordinator;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -166,7 +167,7 @@ final class Lifecycle {
     /** A client of this node wants fetched content: takes part from now on. */
     void take(TransferRecord transfer) {
         transfer.take();
-        startLate(transfer);
+        startLate(transfer, transfer.header);
         joined(transfer, List.of(neighbourhood.self));
     }
 
@@ -176,14 +177,51 @@ final class Lifecycle {
             take(transfer);
         } else {
             transfer.takesPart = true;
-            startLate(transfer);
+            startLate(transfer, transfer.header);
         }
     }
 
-    private void startLate(TransferRecord transfer) {
+    /** The root says that this node is a recipient of a selection. */
+    void select(TransferRecord transfer) {
+        if (transfer.header.isOpen()) {
+            take(transfer);
+        } else {
+            transfer.take();
+            startLate(transfer, transfer.header.to(transfer.header.recipients().plus(neighbourhood.self.name())));
+        }
+    }
+
+    /** Names of a selection have come from below: the root is to know those that are news. */
+    void named(TransferRecord transfer, List<String> names) {
+        int most = Math.min(settings.membersMax(), transfer.header.recipients().size());
+        List<String> news = names.stream()
+                .filter(name -> transfer.selected.size() < most && transfer.selected.add(name))
+                .toList();
+        if (!news.isEmpty()) {
+            neighbourhood.tellParent(new TransferMessage.RecipientsNamed(transfer.header.id(), news));
+            if (transfer.knowsRecipients()) {
+                roster.begun(transfer);
+            }
+        }
+    }
+
+    /** Tells a parent that knows the transfer the names of its selection. */
+    void tellNames(TransferRecord transfer, NodeId parent) {
+        inBatches(
+                transfer.selected,
+                names -> neighbourhood.tell(parent, new TransferMessage.RecipientsNamed(transfer.header.id(), names)));
+    }
+
+    private <T> void inBatches(Collection<T> items, Consumer<List<T>> consumer) {
+        List<T> all = List.copyOf(items);
+        for (int from = 0; from < all.size(); from += settings.resultsPerMessage()) {
+            consumer.accept(all.subList(from, Math.min(all.size(), from + settings.resultsPerMessage())));
+        }
+    }
+
+    private void startLate(TransferRecord transfer, TransferHeader header) {
         NodeId learntFrom = transfer.towardsSource().orElse(transfer.header.source());
-        effects.accept(new CoordinatorEffect.Start(
-                transfer.header, Optional.of(learntFrom), Optional.empty(), transfer.trace));
+        effects.accept(new CoordinatorEffect.Start(header, Optional.of(learntFrom), Optional.empty(), transfer.trace));
         if (transfer.limit.bitsPerSecond() > 0) {
             effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), transfer.limit.bitsPerSecond()));
         }
@@ -215,6 +253,7 @@ final class Lifecycle {
     /** Members do not keep fetched content any more. */
     void left(TransferRecord transfer, List<NodeId> recipients) {
         List<NodeId> news = recipients.stream().filter(transfer.joined::remove).toList();
+        news.forEach(member -> roster.holders.remove(transfer, member));
         if (!news.isEmpty()) {
             transfer.schedule.rosterChanged();
             neighbourhood.tellParent(new TransferMessage.RecipientsLeft(transfer.header.id(), news));
@@ -223,12 +262,10 @@ final class Lifecycle {
 
     /** A parent is told of all that have asked. */
     void tellJoined(TransferRecord transfer, NodeId parent) {
-        List<NodeId> all = List.copyOf(transfer.joined);
-        for (int from = 0; from < all.size(); from += settings.resultsPerMessage()) {
-            int end = Math.min(all.size(), from + settings.resultsPerMessage());
-            neighbourhood.tell(
-                    parent, new TransferMessage.RecipientsJoined(transfer.header.id(), all.subList(from, end)));
-        }
+        inBatches(
+                transfer.joined,
+                members -> neighbourhood.tell(
+                        parent, new TransferMessage.RecipientsJoined(transfer.header.id(), members)));
     }
 
     /**
@@ -241,9 +278,18 @@ final class Lifecycle {
                 String reason = header.isOpen()
                         ? "another member took over the download"
                         : "superseded by a newer " + header.fileName();
-                transfers.end(new TransferMessage.Ended(transfer.header.id(), reason, false));
+                TransferMessage.Ended word = new TransferMessage.Ended(transfer.header.id(), reason, false);
+                transfers.end(word);
+                boolean selects = header.recipients().isSelection();
+                if (transfer.isSource
+                        && !header.isOpen()
+                        && (selects || transfer.header.recipients().isSelection())) {
+                    // Only the source knows that the recipients overlap.
+                    neighbourhood.passOn(word, null);
+                }
                 // Copies are named after the size too.
-                boolean isTaken = header.isOpen() || (!transfer.isSource && header.involves(neighbourhood.self));
+                boolean isTaken =
+                        header.isOpen() || (!transfer.isSource && (selects || header.involves(neighbourhood.self)));
                 boolean goesOn = isTaken && header.fileKey().equals(transfer.header.fileKey());
                 ended(transfer, reason, goesOn, Optional.empty());
             }

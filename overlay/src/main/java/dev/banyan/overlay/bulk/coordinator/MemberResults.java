@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberResults {
     private final NodeId source;
     private final int membersMax;
-    private final long returnedKeepNanos;
-    private final long unnamedKeepNanos;
+    private long returnedKeepNanos;
+    private long unnamedKeepNanos;
     private final TreeMap<String, Known> members = new TreeMap<>();
     /** Members that report and are not in the roster, as far as is known, and until when they count by that. */
     private final TreeMap<String, Long> reportedUntil = new TreeMap<>();
@@ -122,6 +122,12 @@ final class MemberResults {
         this.membersMax = membersMax;
         this.returnedKeepNanos = returnedKeepNanos;
         this.unnamedKeepNanos = unnamedKeepNanos;
+    }
+
+    /** Members report less often from now on, so their reports count for that much longer. */
+    void extendKeep(long nanos) {
+        returnedKeepNanos += nanos;
+        unnamedKeepNanos += unnamedKeepNanos > 0 ? nanos : 0;
     }
 
     /** Merges an entry, and returns whether it changed the known state. */
@@ -315,7 +321,12 @@ final class MemberResults {
     }
 
     /** The outcome as known so far. */
-    TransferOutcome outcome(TransferId id, RecipientSet recipients, boolean complete, Optional<String> sourceFailure) {
+    TransferOutcome outcome(
+            TransferId id,
+            RecipientSet recipients,
+            boolean complete,
+            Optional<String> sourceFailure,
+            long summedBytes) {
         List<NodeId> verified = new ArrayList<>();
         List<ResultEntry> unverified = new ArrayList<>();
         SortedMap<String, HookRun> hooks = new TreeMap<>();
@@ -330,7 +341,7 @@ final class MemberResults {
                 unverified.add(entry);
             }
         });
-        List<String> absent = recipients.names().stream()
+        List<String> absent = recipients.members().stream()
                 .filter(name -> rosterCovered && !members.containsKey(name))
                 .toList();
         return new TransferOutcome(
@@ -343,6 +354,7 @@ final class MemberResults {
                 absent,
                 sourceFailure,
                 hooks,
-                lacking);
+                lacking,
+                summedBytes);
     }
 }

@@ -2,10 +2,13 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.ExtraRelays;
 import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.Route;
+import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * group. Empty on every other member.
  */
 final class MemberTracker {
-    private final RosterMember here;
+    final CacheHolders holders = new CacheHolders();
+
+    private RosterMember here;
+    private final GroupView view;
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
@@ -36,7 +42,8 @@ final class MemberTracker {
     /** When a member last found another way to this root. */
     private long repairedNanos = Long.MIN_VALUE;
 
-    MemberTracker(Member self, CoordinatorSettings settings, KnownTransfers transfers) {
+    MemberTracker(Member self, CoordinatorSettings settings, KnownTransfers transfers, GroupView view) {
+        this.view = view;
         this.here = new RosterMember(self, Optional.empty());
         this.settings = settings;
         this.transfers = transfers;
@@ -61,7 +68,63 @@ final class MemberTracker {
         if (all != null && whole && snapshot == null) {
             snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
         }
-        return snapshot;
+        if (snapshot == null || supportsRoutes()) {
+            return snapshot;
+        }
+        // Labels arrive apart from the roster, so they are looked up each time.
+        SortedMap<NodeId, RosterMember> labelled = new TreeMap<>(snapshot);
+        labelled.replaceAll((node, member) -> member.member()
+                .site()
+                .or(() -> view.siteOf(node))
+                .map(member::in)
+                .orElse(member));
+        return labelled;
+    }
+
+    /** Whether all members have reported a site, which shows that they and their ancestors support routes. */
+    boolean supportsRoutes() {
+        return members != null
+                && members.values().stream()
+                        .allMatch(member -> member.member().site().isPresent());
+    }
+
+    /** A member's site, as far as the root knows it. */
+    Site siteOf(NodeId node) {
+        RosterMember member = members == null ? null : members.get(node);
+        return Optional.ofNullable(member)
+                .flatMap(known -> known.member().site())
+                .or(() -> view.siteOf(node))
+                .orElse(Site.NONE);
+    }
+
+    /** This node is in another site. */
+    void siteChanged(Site site) {
+        here = here.in(site);
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            work.then(() -> {
+                all.computeIfPresent(here.id(), (node, known) -> known.in(site));
+                changed(all);
+            });
+        }
+    }
+
+    /** Has the root send a member its route again, if the plan is distributed as routes. */
+    void resendRoute(TransferRecord transfer, NodeId member) {
+        if (transfer.routes.newest != null && members != null && members.containsKey(member)) {
+            transfer.routes.wanted.add(member);
+        }
+    }
+
+    /** A member's route around the members that have gone; empty if this node has no plan or does not know the member. */
+    Optional<Route> routeOf(TransferRecord transfer, NodeId node) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        StripePlan plan = transfer.plan;
+        RosterMember member = all == null ? null : all.get(node);
+        return all == null || plan == null || member == null
+                ? Optional.empty()
+                : Optional.of(
+                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other)));
     }
 
     /** Those of {@link #members} that are to get the file, its source, and the extra relays that they need. */
@@ -73,6 +136,7 @@ final class MemberTracker {
         }
         NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
         recipients.keySet().removeIf(member -> !transfer.involves(member));
+        holders.addTo(recipients, transfer, all);
         ExtraRelays.addTo(recipients, transfer.header.source(), all, transfer.plan);
         return recipients;
     }
@@ -136,6 +200,14 @@ final class MemberTracker {
         }
         lost.remove(member.id());
         tell(member.id(), new MemberState.Waiting());
+        transfers.all().forEach(transfer -> resendIfSelected(transfer, member.id()));
+    }
+
+    /** A recipient of a selection that has missed its route does not know that it should ask for one. */
+    private void resendIfSelected(TransferRecord transfer, NodeId member) {
+        if (transfer.selected.contains(member.name())) {
+            resendRoute(transfer, member);
+        }
     }
 
     /** Nobody else would say what became of those that the root before has lost. */
@@ -162,6 +234,8 @@ final class MemberTracker {
             if (!all.containsKey(member)) {
                 tell(transfer, member, new MemberState.Waiting());
                 lost.missed(member, nowNanos);
+            } else {
+                resendIfSelected(transfer, member);
             }
         });
         return true;
@@ -255,7 +329,7 @@ final class MemberTracker {
      * not in the tree yet: a group that forms has several roots for a moment, and a new root has to be found by the members of the old one.
      */
     private void cover(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
-        if (!arrivals.areAwaited(transfer.header.id(), all.keySet(), nowNanos)) {
+        if (!arrivals.areAwaited(transfer.header.id(), all.keySet(), nowNanos) && transfer.knowsRecipients()) {
             transfer.results.coverRoster();
         }
         transfer.noteSource(all.containsKey(transfer.header.source()), nowNanos);

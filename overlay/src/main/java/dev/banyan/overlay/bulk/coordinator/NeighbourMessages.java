@@ -12,6 +12,7 @@ final class NeighbourMessages {
     private final KnownTransfers transfers;
     private final Lifecycle lifecycle;
     private final Planning planning;
+    private final RouteDistribution routes;
     private final AccessReports access;
     private final FetchLeases leases;
 
@@ -20,12 +21,14 @@ final class NeighbourMessages {
             KnownTransfers transfers,
             Lifecycle lifecycle,
             Planning planning,
+            RouteDistribution routes,
             AccessReports access,
             FetchLeases leases) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.lifecycle = lifecycle;
         this.planning = planning;
+        this.routes = routes;
         this.access = access;
         this.leases = leases;
     }
@@ -83,6 +86,9 @@ final class NeighbourMessages {
                         nowNanos);
             } else {
                 heardLimit(transfer, message.limit());
+            }
+            if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
+                lifecycle.tellNames(transfer, from);
             }
             transfer.announcedBy(from, role, message);
             if (wasKnown && message.content().isPresent()) {
@@ -150,8 +156,42 @@ final class NeighbourMessages {
         public void plan(TransferMessage.Plan message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                planning.received(transfer, from, message)
+                planning.received(transfer, from, message, nowNanos)
                         .ifPresent(reason -> lifecycle.refuse(message.id(), from + " sent an invalid plan: " + reason));
+            }
+        }
+
+        @Override
+        public void routes(TransferMessage.Routes message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                routes.received(transfer, from, message, nowNanos);
+            }
+        }
+
+        @Override
+        public void routeWanted(TransferMessage.RouteWanted message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                routes.wanted(transfer, message.member());
+            }
+        }
+
+        @Override
+        public void recipientsNamed(TransferMessage.RecipientsNamed message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null
+                    && role == LinkRole.CHILD
+                    && transfer.header.recipients().isSelection()) {
+                lifecycle.named(transfer, message.names());
+            }
+        }
+
+        @Override
+        public void progress(TransferMessage.Progress message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                transfer.results.heardSum(from, message.verifiedBytes());
             }
         }
 

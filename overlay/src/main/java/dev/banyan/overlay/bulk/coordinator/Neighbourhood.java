@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeMap;
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** This node and its neighbours in the group's tree, and what goes to them. */
 final class Neighbourhood {
     final NodeId self;
+
+    /** This node's site. */
+    Site site = Site.NONE;
+
     private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();
     private final Consumer<CoordinatorEffect> effects;
 

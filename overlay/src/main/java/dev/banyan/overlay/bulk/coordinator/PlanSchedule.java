@@ -18,8 +18,10 @@ final class PlanSchedule {
     /** Members may come by the thousand. */
     private static final int LOOKS_PER_INTERVAL = 10;
 
-    /** Every member receives every plan in full, so the interval grows by its configured length for this many members. */
+    /** A plan costs every member some work, so the interval grows by its configured length for this many members, up to a limit. */
     private static final int MEMBERS_PER_INTERVAL = 100;
+
+    private static final int INTERVALS_MAX = 10;
 
     /** Decoding plans is a large part of the load on starved members, and their moves would cause further plans. */
     private static final int STARVED_INTERVALS = 6;
@@ -29,6 +31,7 @@ final class PlanSchedule {
     private long intervalNanos;
     private boolean rosterChanged = true;
     private boolean ratesChanged;
+    private boolean replaced;
 
     private long lookedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
@@ -45,6 +48,12 @@ final class PlanSchedule {
     }
 
     void rosterChanged() {
+        rosterChanged = true;
+    }
+
+    /** Another root has issued a newer plan, whose routes this node cannot supply. */
+    void replaced() {
+        replaced = true;
         rosterChanged = true;
     }
 
@@ -81,12 +90,16 @@ final class PlanSchedule {
             boolean starved,
             long nowNanos) {
         intervalNanos = leastIntervalNanos
-                * Math.max(1, roster.size() / MEMBERS_PER_INTERVAL)
+                * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
                 * (starved ? STARVED_INTERVALS : 1);
         planner.limited(limited);
         planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
         PlanJob job = new PlanJob(planner, roster, version, intervals);
+        if (replaced) {
+            job.force();
+            replaced = false;
+        }
         underWay = job;
         lookedNanos = nowNanos;
         rosterChanged = false;

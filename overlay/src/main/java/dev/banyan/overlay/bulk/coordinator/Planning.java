@@ -2,72 +2,88 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.PlanJob;
 import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * The plans of stripes at one node: the root makes them from its roster, everybody passes them on to all tree neighbours and
- * follows the newest. A plan is a hint; parts that are lost or wrong leave the one before, or none, in force.
+ * follows the newest. A plan is a hint; parts that are lost or wrong leave the one before, or none, in force. A large plan is left
+ * to the {@link RouteDistribution} if all members support that.
  */
 final class Planning {
+    /** The most seats of a plan that every member receives whole: about 4 KiB. */
+    private static final int WHOLE_SEATS_MAX = 48;
+
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final MemberTracker roster;
-    private final Lifecycle lifecycle;
+    private final Upstreams upstreams;
+    private final RouteDistribution routes;
     private final Consumer<CoordinatorEffect> effects;
 
     Planning(
             Neighbourhood neighbourhood,
             CoordinatorSettings settings,
             MemberTracker roster,
-            Lifecycle lifecycle,
+            Upstreams upstreams,
+            RouteDistribution routes,
             Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.settings = settings;
         this.roster = roster;
-        this.lifecycle = lifecycle;
+        this.upstreams = upstreams;
+        this.routes = routes;
         this.effects = effects;
     }
 
     /** Tells neighbours what they lack of the plan. At the root: looks whether another one is needed if that is due. */
     void update(TransferRecord transfer, boolean starved, long nowNanos) {
         tellParts(transfer);
-        if (!transfer.header.isPlanned() || nowNanos < transfer.schedule.nextWakeNanos()) {
+        routes.update(transfer, nowNanos);
+        if (!transfer.header.isPlanned()
+                || !transfer.knowsRecipients()
+                || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
         }
         SortedMap<NodeId, RosterMember> members = roster.recipientsOf(transfer);
         if (members == null) {
             return;
         }
-        StripePlan known = transfer.plan;
-        long epoch = known == null ? 1 : known.version().epoch() + 1;
+        long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
         PlanJob job = transfer.schedule.begin(members, version, transfer.limit.bitsPerSecond() > 0, starved, nowNanos);
+        if (transfer.header.recipients().isSelection()
+                || (members.size() > WHOLE_SEATS_MAX && roster.supportsRoutes())) {
+            job.divide(transfer.recipientTest());
+        }
         effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));
     }
 
     /** What {@link #update} has begun is done. A plan counts unless another node has told a newer one, or the transfer began anew. */
-    void made(TransferRecord transfer, PlanJob job) {
-        if (!transfer.schedule.made(job)) {
+    void made(TransferRecord transfer, PlanJob job, long nowNanos) {
+        StripePlan plan = transfer.schedule.made(job) ? job.plan().orElse(null) : null;
+        if (plan == null) {
             return;
         }
-        StripePlan known = transfer.plan;
-        job.plan()
-                .filter(plan -> known == null || plan.version().compareTo(known.version()) > 0)
-                .ifPresent(plan -> {
-                    follow(transfer, plan);
-                    neighbourhood.peers().forEach(peer -> tell(transfer, peer));
-                });
+        if (!transfer.isNewerPlan(plan.version())) {
+            if (transfer.routes.newest != null) {
+                transfer.schedule.replaced();
+            }
+        } else if (job.routes().isEmpty()) {
+            follow(transfer, plan, nowNanos);
+            neighbourhood.peers().forEach(peer -> tell(transfer, peer));
+        } else {
+            routes.begin(transfer, plan, job.routes());
+        }
     }
 
     /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
@@ -75,13 +91,15 @@ final class Planning {
         if (!transfer.planUntold.isEmpty()) {
             return nowNanos;
         }
-        boolean plans = roster.isWhole() && transfer.header.isPlanned();
-        return plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+        boolean plans = roster.isWhole() && transfer.header.isPlanned() && transfer.knowsRecipients();
+        long wake = plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+        return Math.min(wake, routes.nextWakeNanos(transfer, nowNanos));
     }
 
     /** Tells a tree neighbour the plan in force, if there is one, from the next {@link #update} on. */
     void tell(TransferRecord transfer, NodeId peer) {
-        if (transfer.plan != null) {
+        routes.tell(transfer, peer);
+        if (transfer.plan != null && transfer.routes.newest == null) {
             transfer.planUntold.put(peer, 0);
         }
         if (transfer.arriving != null) {
@@ -122,14 +140,13 @@ final class Planning {
      *
      * @return what is wrong with it; empty if nothing is, also when it is old
      */
-    Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message) {
+    Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
         Optional<String> wrong = wrong(message);
         if (wrong.isPresent()) {
             return wrong;
         }
-        StripePlan.Version version = new StripePlan.Version(message.epoch(), message.root());
-        StripePlan known = transfer.plan;
-        if (known != null && version.compareTo(known.version()) <= 0) {
+        StripePlan.Version version = message.version();
+        if (!transfer.isNewerPlan(version)) {
             return Optional.empty();
         }
         PlanParts parts = transfer.arriving;
@@ -146,7 +163,7 @@ final class Planning {
             transfer.planMissed.remove(from);
             transfer.planMissed.forEach(peer -> transfer.planUntold.put(peer, 0));
             transfer.planMissed.clear();
-            follow(transfer, parts.plan());
+            follow(transfer, parts.plan(), nowNanos);
         }
         return Optional.empty();
     }
@@ -179,125 +196,19 @@ final class Planning {
         return Optional.empty();
     }
 
-    /** A bulk link has opened: who was lost may be found again. */
-    void reached(TransferRecord transfer, NodeId peer) {
-        if (transfer.lostUpstreams.remove(peer)) {
-            aimAnew(transfer);
+    /** This node takes part after all, by the plan that it has only passed on until now. */
+    void taken(TransferRecord transfer, long nowNanos) {
+        if (transfer.routes.newest != null) {
+            transfer.routes.askAt(nowNanos);
+        } else if (transfer.plan != null) {
+            follow(transfer, transfer.plan, nowNanos);
         }
     }
 
-    /** A peer cannot be reached: if it was to bring a stripe, or to take one from this source, somebody else is. */
-    void lost(TransferRecord transfer, NodeId peer) {
-        boolean planned = transfer.isSource
-                ? transfer.plannedParents.containsKey(peer)
-                : transfer.upstreams.contains(Optional.of(peer));
-        if (planned && transfer.lostUpstreams.add(peer)) {
-            aimAnew(transfer);
-        }
-    }
-
-    /** A peer sent what was wrong: as {@link #lost}, but for good. */
-    void avoid(TransferRecord transfer, NodeId peer) {
-        if (transfer.avoidedUpstreams.add(peer)) {
-            aimAnew(transfer);
-        }
-    }
-
-    /** This node has the file after all, by the plan that it has passed on until now. */
-    void taken(TransferRecord transfer) {
-        if (transfer.plan != null) {
-            follow(transfer, transfer.plan);
-        }
-    }
-
-    private void aimAnew(TransferRecord transfer) {
-        StripePlan plan = transfer.plan;
-        if (plan == null) {
-            return;
-        }
-        List<Optional<NodeId>> before = transfer.upstreams;
-        aim(transfer, plan);
-        if (!transfer.upstreams.equals(before)) {
-            effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), transfer.upstreams));
-        }
-    }
-
-    private void follow(TransferRecord transfer, StripePlan plan) {
+    private void follow(TransferRecord transfer, StripePlan plan, long nowNanos) {
         transfer.plan = plan;
+        transfer.routes.clear();
         transfer.planUntold.replaceAll((peer, first) -> 0);
-        transfer.lostUpstreams.removeIf(lost -> plan.seatOf(lost).isEmpty());
-        if (!transfer.takesPart
-                && !transfer.released
-                && plan.seatOf(neighbourhood.self).isPresent()) {
-            lifecycle.relay(transfer);
-        }
-        aim(transfer, plan);
-        if (!transfer.upstreams.isEmpty()) {
-            effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), transfer.upstreams));
-        }
-    }
-
-    /** Links that are wanted are dialled from now on, others that were wanted before are closed. */
-    private void aim(TransferRecord transfer, StripePlan plan) {
-        List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
-        transfer.plannedParents.clear();
-        if (!transfer.takesPart) {
-            return;
-        }
-        if (!transfer.isSource) {
-            aimAtParents(transfer, plan);
-        } else if (!neighbourhood.self.isDialable()) {
-            plan.childrenOf(neighbourhood.self, transfer.lostUpstreams)
-                    .forEach(child -> transfer.plannedParents.put(child.node(), child.dataAddress()));
-        }
-        for (NodeId peer : before) {
-            if (transfer.forget(peer)) {
-                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
-            }
-        }
-    }
-
-    private void aimAtParents(TransferRecord transfer, StripePlan plan) {
-        Optional<Integer> seat = plan.seatOf(neighbourhood.self);
-        TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
-        without.addAll(transfer.avoidedUpstreams);
-        transfer.upstreams = seat.map(own -> plan.parentsOf(own, without))
-                .orElseGet(() -> plan.parentsOf(neighbourhood.self, without));
-        seat.ifPresent(own -> {
-            for (int parent : plan.seats().get(own).parents()) {
-                if (parent != StripePlan.NO_PARENT && isDialledFrom(plan, own, parent)) {
-                    // Who sent what was wrong may still take from this node what it is to take.
-                    boolean avoided = transfer.avoidedUpstreams.contains(
-                            plan.seats().get(parent).node());
-                    if (!avoided || plan.isParent(own, parent)) {
-                        dial(transfer, plan, parent);
-                    }
-                }
-            }
-        });
-        for (Optional<NodeId> upstream : transfer.upstreams) {
-            upstream.flatMap(plan::seatOf)
-                    .filter(backup -> seat.map(own -> !plan.isParent(backup, own) && !plan.isParent(own, backup))
-                            .orElse(true))
-                    .ifPresent(backup -> dial(transfer, plan, backup));
-        }
-    }
-
-    private static void dial(TransferRecord transfer, StripePlan plan, int seat) {
-        StripePlan.Seat of = plan.seats().get(seat);
-        if (of.node().isDialable()) {
-            transfer.plannedParents.put(of.node(), of.dataAddress());
-        }
-    }
-
-    /** The child dials; of two that are each other's parents, in different stripes, the one that comes first. */
-    private static boolean isDialledFrom(StripePlan plan, int seat, int parent) {
-        boolean mutual = plan.isParent(seat, parent);
-        return !mutual
-                || plan.seats()
-                                .get(seat)
-                                .node()
-                                .compareTo(plan.seats().get(parent).node())
-                        < 0;
+        upstreams.follow(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
     }
 }

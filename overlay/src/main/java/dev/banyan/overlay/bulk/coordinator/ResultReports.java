@@ -7,6 +7,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /**
@@ -19,7 +20,17 @@ final class ResultReports {
 
     private static final long SILENCE_NANOS_MIN = 1_000_000_000;
 
+    /** In a transfer whose progress is summed, the source receives about this many members' own reports per progress interval. */
+    private static final int REPORTS_PER_INTERVAL = 200;
+
+    private static final int INTERVALS_PER_REPORT_MAX = 30;
+
     private final NodeId self;
+    private final ProgressSum sum;
+
+    /** How much longer than the progress interval a member waits between two reports of its own; positive once progress is summed. */
+    private long extraNanos;
+
     private final TransferHeader header;
     private final boolean isSource;
     /** Whether this node is to have the file. */
@@ -61,6 +72,7 @@ final class ResultReports {
         this.ownUnreported = takes;
         this.settings = settings;
         this.changed = changed;
+        this.sum = new ProgressSum(settings.progressInterval());
         this.results = new MemberResults(
                 header.source(),
                 settings.membersMax(),
@@ -86,11 +98,40 @@ final class ResultReports {
     /** How far this node itself is. */
     void own(MemberState state) {
         own = state;
-        ownUnreported = !header.isRelayedOnlyBy(self);
+        ownUnreported = takes || header.isOpen();
+        if (takes && !isSource && state instanceof MemberState.Receiving receiving) {
+            sum.own(receiving.verifiedBytes());
+        } else if (takes
+                && !isSource
+                && state instanceof MemberState.Verified
+                && header.kind().announcesLength()) {
+            sum.own(header.fileBytes());
+        }
         if (isSource && state instanceof MemberState.Failed failed) {
             sourceFailure = Optional.of(failed.reason());
             changed.run();
         }
+    }
+
+    /** The transfer has so many members, and all of them can sum progress. */
+    void sumProgress(int members) {
+        int intervals = Math.min(INTERVALS_PER_REPORT_MAX, members / REPORTS_PER_INTERVAL);
+        long wanted = (intervals - 1) * settings.progressInterval().toNanos();
+        if (wanted > extraNanos) {
+            results.extendKeep(wanted - extraNanos);
+            extraNanos = wanted;
+        }
+    }
+
+    /** A neighbour tells the sum of the progress behind it. */
+    void heardSum(NodeId from, long verifiedBytes) {
+        sum.heard(from, verifiedBytes);
+        noteAtSource(!isComplete());
+    }
+
+    /** Returns the sum of the progress if it is due. */
+    OptionalLong takeDueSum(Optional<NodeId> towardsSource, long nowNanos) {
+        return extraNanos > 0 ? sum.takeDue(towardsSource, nowNanos) : OptionalLong.empty();
     }
 
     /** At the source: all of the file is here. */
@@ -162,6 +203,7 @@ final class ResultReports {
     /** The peer is no neighbour any more. */
     void lose(NodeId peer) {
         farewells.lose(peer);
+        sum.lose(peer);
     }
 
     /** This node leaves the group: nothing is gathered any more. */
@@ -201,7 +243,7 @@ final class ResultReports {
         if (!isSource || isComplete() || nowNanos < silenceDueNanos) {
             return List.of();
         }
-        long patienceNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos());
+        long patienceNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraNanos;
         List<NodeId> silent = results.takeSilent(nowNanos, patienceNanos, settings.resultsPerMessage());
         boolean mayBeMore = silent.size() == settings.resultsPerMessage();
         silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : patienceNanos);
@@ -267,7 +309,7 @@ final class ResultReports {
             return TreeProtocol.NEVER;
         }
         boolean atOnce = own.isFinal() || reportedNanos == Long.MIN_VALUE;
-        return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos();
+        return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraNanos;
     }
 
     private long toldDueNanos(long nowNanos) {
@@ -280,13 +322,15 @@ final class ResultReports {
     long nextWakeNanos(Optional<NodeId> towardsSource, long nowNanos) {
         long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
+        wake = extraNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasNews();
         return waiting ? Math.min(wake, toldDueNanos(nowNanos)) : wake;
     }
 
     /** What is known here of all members. */
     TransferOutcome outcome() {
-        return results.outcome(header.id(), header.recipients(), isComplete(), sourceFailure);
+        return results.outcome(
+                header.id(), header.recipients(), isComplete(), sourceFailure, sum.bytes(Optional.empty()));
     }
 
     /** Whether a member has found no room among the results; tells it once. */

@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.PlanJob;
 import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
@@ -12,6 +13,7 @@ import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
@@ -50,6 +52,7 @@ public final class TransferCoordinator {
     private final MemberTracker roster;
     private final AccessReports access;
     private final Planning planning;
+    private final Upstreams upstreams;
     private final Lifecycle lifecycle;
     private final GracefulLeave leaving;
     private final FetchLeases leases;
@@ -58,17 +61,20 @@ public final class TransferCoordinator {
     private boolean starved;
 
     /** @param self this node as the group knows it */
-    public TransferCoordinator(Member self, CoordinatorSettings settings) {
+    public TransferCoordinator(Member self, CoordinatorSettings settings, GroupView group) {
         this.settings = settings;
         this.neighbourhood = new Neighbourhood(self.id(), effects::add);
+        neighbourhood.site = self.siteOrNone();
         this.transfers = new KnownTransfers(neighbourhood, settings);
-        this.roster = new MemberTracker(self, settings, transfers);
+        this.roster = new MemberTracker(self, settings, transfers, group);
         this.access = new AccessReports(neighbourhood, transfers, roster);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
-        this.planning = new Planning(neighbourhood, settings, roster, lifecycle, effects::add);
+        this.upstreams = new Upstreams(neighbourhood, lifecycle, effects::add);
+        RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
+        this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
         this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
-        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, access, leases);
+        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases);
     }
 
     // ---- what it is told: each returns what the shell must do, in order; times are monotonic and never decrease
@@ -122,7 +128,7 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
             transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
-            planning.reached(transfer, peer);
+            upstreams.reached(transfer, peer, nowNanos);
         }
         return update(nowNanos);
     }
@@ -138,8 +144,8 @@ public final class TransferCoordinator {
                             settings.redialMax().toNanos()));
             switch (closing) {
                 case ORDERLY -> {}
-                case LOST -> planning.lost(transfer, peer);
-                case PEER_AT_FAULT -> planning.avoid(transfer, peer);
+                case LOST -> upstreams.lost(transfer, peer, nowNanos);
+                case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
             }
         }
         return update(nowNanos);
@@ -217,6 +223,13 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
+    /** This node is in another site. */
+    public List<CoordinatorEffect> siteChanged(long nowNanos, Site site) {
+        neighbourhood.site = site;
+        roster.siteChanged(site);
+        return update(nowNanos);
+    }
+
     /** This node is no longer the root: its roster says nothing any more. */
     public List<CoordinatorEffect> rootLost(long nowNanos) {
         roster.lose();
@@ -261,7 +274,11 @@ public final class TransferCoordinator {
 
     /** This node keeps the content that another member begins to fetch; what {@link CoordinatorEffect.LookInStore} asks. */
     public List<CoordinatorEffect> keeps(long nowNanos, String key) {
-        leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self), null, nowNanos);
+        leases.kept(
+                new TransferMessage.ContentKept(
+                        key, neighbourhood.self, Optional.of(neighbourhood.site).filter(site -> !site.isNone())),
+                null,
+                nowNanos);
         return update(nowNanos);
     }
 
@@ -338,7 +355,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
-            planning.made(transfer, job);
+            planning.made(transfer, job, nowNanos);
         }
         return update(nowNanos);
     }
@@ -417,7 +434,7 @@ public final class TransferCoordinator {
     public int recipientCount(TransferHeader header) {
         return header.recipients().areAll()
                 ? roster.groupSize()
-                : header.recipients().names().size();
+                : header.recipients().size();
     }
 
     /** A number for a fetch of the content that is higher than all that this node knows. */
@@ -430,12 +447,18 @@ public final class TransferCoordinator {
         return transfers.outcome(id);
     }
 
-    /** Whether the member has a seat in the current plan of the transfer. */
+    /** Whether the member has a seat in the current plan of the transfer, or may have one that this node's route does not show. */
     public boolean isPlanned(TransferId id, NodeId member) {
         TransferRecord transfer = transfers.get(id);
         return transfer != null
-                && transfer.plan != null
-                && transfer.plan.seatOf(member).isPresent();
+                && (transfer.routes.newest != null || peer(id, member).isPresent());
+    }
+
+    /** What this node's part of the plan says about a member. */
+    public Optional<Routing.Peer> peer(TransferId id, NodeId member) {
+        return Optional.ofNullable(transfers.get(id))
+                .map(transfer -> transfer.routing)
+                .flatMap(routing -> routing.peer(member));
     }
 
     /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */

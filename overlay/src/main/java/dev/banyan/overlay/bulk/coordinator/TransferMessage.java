@@ -1,11 +1,13 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,7 +112,7 @@ public sealed interface TransferMessage {
      * @param seatCount seats of the whole plan
      */
     record Plan(TransferId id, long epoch, NodeId root, int first, int seatCount, List<StripePlan.Seat> seats)
-            implements TransferMessage {
+            implements TransferMessage, PlanPiece {
         public Plan {
             seats = List.copyOf(seats);
         }
@@ -118,6 +120,72 @@ public sealed interface TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.plan(this);
+        }
+    }
+
+    /**
+     * The routes of some members, on their way from the root to those members. Without routes, it tells a neighbour the version of the plan.
+     * Only while all members support routes.
+     *
+     * @param seatCount seats of the whole plan
+     * @param distributing whether the root is sending all members their routes, so that they need not ask
+     * @param peers the members that the routes refer to by index
+     */
+    record Routes(
+            TransferId id,
+            long epoch,
+            NodeId root,
+            int seatCount,
+            boolean distributing,
+            List<Routing.Peer> peers,
+            List<PackedRoute> routes)
+            implements TransferMessage, PlanPiece {
+        public Routes {
+            peers = List.copyOf(peers);
+            routes = List.copyOf(routes);
+            for (PackedRoute route : routes) {
+                route.requireIndicesBelow(peers.size());
+            }
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.routes(this);
+        }
+    }
+
+    /** A member lacks a usable route: goes up to the root. */
+    record RouteWanted(TransferId id, NodeId member) implements TransferMessage {
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.routeWanted(this);
+        }
+    }
+
+    /** Some of the names of a {@linkplain RecipientSet#isSelection selection}: goes up to the root. */
+    record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
+        public RecipientsNamed {
+            names = List.copyOf(names);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.recipientsNamed(this);
+        }
+    }
+
+    /** The verified bytes of the sender and of all members behind it, as seen from the source. Only in a large transfer. */
+    record Progress(TransferId id, long verifiedBytes) implements TransferMessage {
+        public Progress {
+            if (verifiedBytes < 0) {
+                throw new IllegalArgumentException("the progress of " + id + " is negative: " + verifiedBytes);
+            }
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.progress(this);
         }
     }
 
@@ -216,8 +284,17 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** That member keeps content that was sought: goes up to the root. */
-    record ContentKept(String key, NodeId member) implements TransferMessage {
+    /**
+     * That member keeps content that was sought: goes up to the root.
+     *
+     * @param site the member's; absent from a version without sites
+     */
+    record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
+        /** As version 4 sends it. */
+        public ContentKept(String key, NodeId member) {
+            this(key, member, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.contentKept(this);
@@ -231,6 +308,14 @@ public sealed interface TransferMessage {
         void limit(Limit message);
 
         void plan(Plan message);
+
+        void routes(Routes message);
+
+        void routeWanted(RouteWanted message);
+
+        void recipientsNamed(RecipientsNamed message);
+
+        void progress(Progress message);
 
         void ended(Ended message);
 

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param sourceFailure why the source itself cannot go on, if so
  * @param hooks of members that have the file and run a hook for it, by name
  * @param lackingBytes in a dry run, the bytes that each member would need, by name
+ * @param summedBytes the verified bytes of all members, as summed on the way in a large transfer, where their own reports are rare; otherwise 0
  */
 public record TransferOutcome(
         TransferId id,
@@ -35,7 +36,8 @@ public record TransferOutcome(
         List<String> absent,
         Optional<String> sourceFailure,
         SortedMap<String, HookRun> hooks,
-        SortedMap<String, Long> lackingBytes) {
+        SortedMap<String, Long> lackingBytes,
+        long summedBytes) {
     public TransferOutcome {
         verified = List.copyOf(verified);
         unverified = List.copyOf(unverified);
@@ -81,7 +83,8 @@ public record TransferOutcome(
                 absent.stream().filter(name -> !name.equals(id.source())).toList(),
                 sourceFailure,
                 runs,
-                lackingBytes);
+                lackingBytes,
+                summedBytes);
     }
 
     /** For people: {@code 14 of 15 verified}. */

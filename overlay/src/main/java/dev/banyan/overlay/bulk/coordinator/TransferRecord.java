@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator's state of one transfer on one node. */
@@ -46,7 +48,16 @@ final class TransferRecord {
     private final TreeMap<NodeId, Redial> redials = new TreeMap<>();
 
     final PlanSchedule schedule;
-    /** The plan in force; null before there is one, and while there is one stripe only. */
+    final RouteState routes = new RouteState();
+
+    /** This node's part of the plan in force; null before there is one. */
+    @Nullable
+    Routing routing;
+
+    /** The names of a selection, on the source and on the members between it and the root. */
+    final TreeSet<String> selected = new TreeSet<>();
+
+    /** The whole plan in force; null before there is one, and if this node receives only its route. */
     @Nullable
     StripePlan plan;
 
@@ -126,6 +137,9 @@ final class TransferRecord {
                 new StripePlanner(header, settings.chainReceiversMax()),
                 settings.planInterval().toNanos());
         this.announcedSourceBelow = isSource;
+        if (isSource && header.recipients().isSelection()) {
+            selected.addAll(header.recipients().members());
+        }
     }
 
     /** A client of this node wants the fetched content. */
@@ -145,7 +159,34 @@ final class TransferRecord {
 
     /** Whether that member is to have the file, or is its source; at the root, which hears of all that ask. */
     boolean involves(NodeId member) {
-        return header.involves(member) || joined.contains(member);
+        return header.involves(member) || joined.contains(member) || selected.contains(member.name());
+    }
+
+    /** False for a selection until all its names have arrived. */
+    boolean knowsRecipients() {
+        return !header.recipients().isSelection()
+                || selected.size() >= header.recipients().size();
+    }
+
+    /** Whether a member belongs to the selection. Any thread may use the result once {@link #knowsRecipients} holds, because the names are final then. */
+    Predicate<NodeId> recipientTest() {
+        return member -> selected.contains(member.name());
+    }
+
+    /** The version of the newest plan that this node knows of. */
+    Optional<StripePlan.Version> planVersion() {
+        return Optional.ofNullable(routes.newest)
+                .map(PlanPiece::version)
+                .or(() -> Optional.ofNullable(plan).map(StripePlan::version));
+    }
+
+    boolean isNewerPlan(StripePlan.Version version) {
+        return planVersion().map(known -> version.compareTo(known) > 0).orElse(true);
+    }
+
+    /** Whether the neighbour has announced the transfer. */
+    boolean isKnownTo(NodeId peer) {
+        return partners.containsKey(peer);
     }
 
     /** Tells a neighbour of the transfer. */
@@ -157,7 +198,8 @@ final class TransferRecord {
     void announce(NodeId peer, Optional<InlineContent> content) {
         neighbourhood.tell(
                 peer,
-                new TransferMessage.Announce(header, announcedSourceBelow, results.hasFile(), limit, content, trace));
+                new TransferMessage.Announce(
+                        header.announced(), announcedSourceBelow, results.hasFile(), limit, content, trace));
         if (content.isPresent()) {
             inlinePeers.add(peer);
         }
@@ -233,13 +275,17 @@ final class TransferRecord {
         planUntold.remove(peer);
         planMissed.remove(peer);
         results.lose(peer);
-        return partners.remove(peer) != null && forget(peer);
+        // The link to a planned parent stays even if that parent has dialled it: only its failure leads to the backup.
+        return partners.remove(peer) != null && forget(peer) && !upstreams.contains(Optional.of(peer));
     }
 
     /** Tells the neighbour towards the source what is due of the results. */
     void tellResults(long nowNanos) {
         Optional<NodeId> to = towardsSource();
         results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
+        results.takeDueSum(to, nowNanos)
+                .ifPresent(bytes ->
+                        neighbourhood.tell(to.orElseThrow(), new TransferMessage.Progress(header.id(), bytes)));
     }
 
     /** A neighbour tells results. */
@@ -279,6 +325,7 @@ final class TransferRecord {
     /** Whether this node and the peer have a link because they are tree neighbours, whatever the plan says. */
     private boolean isLinkedAsNeighbour(NodeId peer) {
         return !header.isOpen()
+                && !header.recipients().isSelection()
                 && partners.containsKey(peer)
                 && header.involves(peer)
                 && header.involves(neighbourhood.self);

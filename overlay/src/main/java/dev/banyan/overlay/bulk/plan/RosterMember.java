@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.plan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,14 +14,16 @@ import java.util.Optional;
  * @param access as the member has told it
  * @param waitedForNanos when another member told last that it had only this one to send to, and more than this one took; else
  *     {@link #NEVER_WAITED_FOR}
+ * @param holdsContent whether it has the content in its cache, and takes part only to serve its site
  */
-public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, long waitedForNanos) {
+public record RosterMember(
+        Member member, Optional<NodeId> parent, AccessRate access, long waitedForNanos, boolean holdsContent) {
     /** Before all times. */
     static final long NEVER_WAITED_FOR = Long.MIN_VALUE;
 
     /** A member that has told no rates. */
     public RosterMember(Member member, Optional<NodeId> parent) {
-        this(member, parent, AccessRate.UNKNOWN, NEVER_WAITED_FOR);
+        this(member, parent, AccessRate.UNKNOWN, NEVER_WAITED_FOR, false);
     }
 
     /** Who it is. */
@@ -28,21 +31,37 @@ public record RosterMember(Member member, Optional<NodeId> parent, AccessRate ac
         return member.id();
     }
 
+    /** Its site; {@link Site#NONE} if that is unknown. */
+    public Site site() {
+        return member.siteOrNone();
+    }
+
+    /** Returns this member in another site. */
+    public RosterMember in(Site site) {
+        return new RosterMember(member.in(site), parent, access, waitedForNanos, holdsContent);
+    }
+
+    /** Returns this member as one that has the content. */
+    public RosterMember holdingContent() {
+        return new RosterMember(member, parent, access, waitedForNanos, true);
+    }
+
     /** Its place in a plan. */
     StripePlan.Seat seat(List<Integer> parents) {
-        return new StripePlan.Seat(id(), member.dataAddress(), parents);
+        return new StripePlan.Seat(
+                id(), member.dataAddress(), parents, member.site().filter(site -> !site.isNone()));
     }
 
     public RosterMember with(AccessRate told) {
-        return new RosterMember(member, parent, told, waitedForNanos);
+        return new RosterMember(member, parent, told, waitedForNanos, holdsContent);
     }
 
     public RosterMember waitedFor(long nanos) {
-        return new RosterMember(member, parent, access, nanos);
+        return new RosterMember(member, parent, access, nanos, holdsContent);
     }
 
     /** With what was known of it at the place in the group's tree that it had before. */
     public RosterMember movedFrom(RosterMember before) {
-        return new RosterMember(member, parent, before.access, before.waitedForNanos);
+        return new RosterMember(member, parent, before.access, before.waitedForNanos, holdsContent);
     }
 }

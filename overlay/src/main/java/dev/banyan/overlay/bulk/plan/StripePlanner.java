@@ -7,6 +7,7 @@ import dev.banyan.tree.forest.Forest;
 import dev.banyan.tree.forest.ForestRoster;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans the stripes of one transfer at the group's root: interior-disjoint trees from the source, in which every member passes on
  * about as much as it gets, so that all uplinks carry the same load and the source sends each chunk once. Where a tree would have a
- * single interior member, {@link StripeRelays} are enough. Few members whose rates are known are a {@link StripeChain}. A plan for ten
- * thousand members takes seconds: {@link PlanJob} keeps it away from the group's event loop.
+ * single interior member, {@link StripeRelays} are enough. Few members whose rates are known are a {@link StripeChain}. A plan for
+ * thousands of members takes a good part of a second: {@link PlanJob} keeps it away from the group's event loop.
  *
  * <p>Who is near whom it takes from the group's tree, whose builder has looked for near parents: the delay between two members is
  * the number of links between them there. Plans anew when so many edges are lost or wanted that repairs have spoilt the shape.
+ *
+ * <p>A transfer to several sites, or to very many members, is left to the {@link SitePlanner}.
  */
 public final class StripePlanner {
     /** Part of all edges. */
@@ -37,6 +40,12 @@ public final class StripePlanner {
 
     private static final int IMPROVEMENT_ROUNDS = 5;
     private static final double CHANGE_SHARE = 0.02;
+    /** A {@link Forest} takes time as the square of the members. */
+    private static final int FOREST_MEMBERS_MAX = 2000;
+
+    /** A plan by sites has at least this many stripes, so that several members share each site's incoming traffic. */
+    private static final int SITE_STRIPES_MIN = 4;
+
     /** Most members that have a stripe each: with more, chunks take too many links at the same time. */
     private static final int OWN_STRIPES_MAX = 16;
     /** Another number of stripes must save that part of the time. */
@@ -65,6 +74,9 @@ public final class StripePlanner {
     private final OutboundSeats outbound;
     /** Set while stripes have more than one interior member. */
     private @Nullable Forest forest;
+
+    /** Set while the transfer is planned by sites or in blocks. */
+    private @Nullable SitePlanner sitePlanner;
 
     private @Nullable StripePlan latest;
     /** Whether the source sends to everybody itself. */
@@ -123,7 +135,9 @@ public final class StripePlanner {
      * say little, and each plan takes links away: each that only follows them waits twice as long as the one before.
      */
     public int patience() {
-        return onlyForRates ? 1 << Math.min(plansForRates, DOUBLINGS_MAX) : 1;
+        // A site receives the chunks in flight twice when its entry changes, which only a long transfer makes up for.
+        int doublings = sitePlanner == null ? Math.min(plansForRates, DOUBLINGS_MAX) : DOUBLINGS_MAX;
+        return onlyForRates ? 1 << doublings : 1;
     }
 
     /** Whether so much has changed since the last plan that another one is worth it. */
@@ -135,7 +149,10 @@ public final class StripePlanner {
         if (!roster.containsKey(header.source())) {
             return false;
         }
-        boolean spoilt = isSpoilt(planned, roster) || isCutOff(planned, roster);
+        boolean spoilt = isSpoilt(planned, roster)
+                || isCutOff(planned, roster)
+                || missesSite(planned, roster)
+                || hasLostCrossing(planned, roster);
         onlyForRates = !spoilt;
         SortedMap<NodeId, RosterMember> others = outbound.others(roster);
         return spoilt || weakMembers.areOthers(others) || becomesChain(planned, others);
@@ -151,9 +168,39 @@ public final class StripePlanner {
                         .anyMatch(child -> !roster.containsKey(child.node()));
     }
 
+    /** Whether a member has changed its site, holds the content and has no seat, or is new in a site that the plan does not reach. */
+    private static boolean missesSite(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        Set<Site> reached = new TreeSet<>();
+        planned.seats().stream()
+                .filter(seat -> seat.node().isDialable() && roster.containsKey(seat.node()))
+                .forEach(seat -> reached.add(seat.site().orElse(Site.NONE)));
+        boolean hasSites =
+                roster.values().stream().anyMatch(member -> !member.site().isNone());
+        return roster.values().stream()
+                .anyMatch(member -> planned.seatOf(member.id())
+                        .map(seat -> !planned.seats()
+                                .get(seat)
+                                .site()
+                                .orElse(Site.NONE)
+                                .equals(member.site()))
+                        .orElseGet(() -> hasSites && (member.holdsContent() || !reached.contains(member.site()))));
+    }
+
+    /** Whether either end of a link between sites has gone. A whole site depends on such a link, so it is not left to the backups. */
+    private static boolean hasLostCrossing(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        return planned.seats().stream()
+                .anyMatch(seat -> seat.parents().stream()
+                        .filter(parent -> parent != StripePlan.NO_PARENT)
+                        .map(planned.seats()::get)
+                        .anyMatch(parent -> !parent.site().equals(seat.site())
+                                && seat.node().isDialable()
+                                && !(roster.containsKey(parent.node()) && roster.containsKey(seat.node()))));
+    }
+
     /** The first file of a group begins by stripes, since no rates are known. A long one goes on as a chain once they are. */
     private boolean becomesChain(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
-        return !planned.isChain()
+        return sitePlanner == null
+                && !planned.isChain()
                 && !star
                 && !limited
                 && weakMembers.areNone()
@@ -185,13 +232,39 @@ public final class StripePlanner {
         }
         SortedMap<NodeId, RosterMember> others = outbound.others(roster);
         Set<NodeId> weak = weakMembers.choose(others);
-        star = (latest == null || star) && header.source().isDialable() && isStarBest(others);
-        List<StripePlan.Seat> seats =
-                star || others.size() == 1 ? relays.seats(others, List.of()) : byMembers(others, weak);
-        StripePlan plan = new StripePlan(version, outbound.addTo(seats, roster, weak));
+        StripePlan plan =
+                new StripePlan(version, isBySites(roster) ? bySites(roster, weak) : inOneSite(roster, others, weak));
         plansForRates += latest != null && onlyForRates ? 1 : 0;
         latest = plan;
         return Optional.of(plan);
+    }
+
+    /** Once planned by sites, a transfer stays so: another shape would take everybody's upstreams away. */
+    private boolean isBySites(SortedMap<NodeId, RosterMember> roster) {
+        return sitePlanner != null
+                || roster.size() > FOREST_MEMBERS_MAX
+                || roster.values().stream()
+                                .map(RosterMember::site)
+                                .distinct()
+                                .limit(2)
+                                .count()
+                        > 1;
+    }
+
+    private List<StripePlan.Seat> bySites(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        if (sitePlanner == null) {
+            int count = Math.min(Math.max(SITE_STRIPES_MIN, header.stripes()), Math.max(1, header.chunkCount()));
+            sitePlanner = new SitePlanner(header.source(), count);
+        }
+        return sitePlanner.seats(roster, weak);
+    }
+
+    private List<StripePlan.Seat> inOneSite(
+            SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
+        star = (latest == null || star) && header.source().isDialable() && isStarBest(others);
+        List<StripePlan.Seat> seats =
+                star || others.size() == 1 ? relays.seats(others, List.of()) : byMembers(others, weak);
+        return outbound.addTo(seats, roster, weak);
     }
 
     private List<StripePlan.Seat> byMembers(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {

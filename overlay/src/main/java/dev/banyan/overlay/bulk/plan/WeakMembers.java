@@ -2,10 +2,13 @@ package dev.banyan.overlay.bulk.plan;
 
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.Collections;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +54,17 @@ final class WeakMembers {
         return receivingLittle(roster).containsAll(chosen);
     }
 
+    /** Members are compared within their site: all of them are slow behind a slow link between sites, and one of them must relay. */
     private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
+        Map<Site, SortedMap<NodeId, RosterMember>> sites = new TreeMap<>();
+        roster.forEach((node, member) ->
+                sites.computeIfAbsent(member.site(), absent -> new TreeMap<>()).put(node, member));
+        NavigableSet<NodeId> weak = new TreeSet<>();
+        sites.values().forEach(members -> weak.addAll(findInSite(members)));
+        return weak;
+    }
+
+    private NavigableSet<NodeId> findInSite(SortedMap<NodeId, RosterMember> roster) {
         NavigableSet<NodeId> weak = receivingLittle(roster);
         Set<NodeId> receivingLittle = new TreeSet<>(weak);
         double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);

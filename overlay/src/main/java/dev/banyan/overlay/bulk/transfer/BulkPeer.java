@@ -10,6 +10,9 @@ final class BulkPeer {
     final int number;
     final NodeId peer;
     final LinkRole role;
+    /** Whether the peer is in another site. */
+    boolean remote;
+
     final Downstream downstream = new Downstream();
     /** What the peer need not be sent: what it has, was sent, or as a pure relay does not want. */
     final BitSet peerHas = new BitSet();

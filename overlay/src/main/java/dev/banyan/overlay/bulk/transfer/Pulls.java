@@ -128,6 +128,9 @@ final class Pulls {
                 continue;
             }
             BitSet offered = link.offered(missing);
+            if (!offered.isEmpty() && !state.border.allows(stripe, link)) {
+                continue;
+            }
             for (int index = offered.nextSetBit(0); index >= 0; index = offered.nextSetBit(index + 1)) {
                 if (holdBack.holds(index)) {
                     continue;
@@ -151,7 +154,7 @@ final class Pulls {
                 return;
             }
             boolean tried = endGame.isLate(index, link.number) || link.wrong.get(index);
-            if (tried || !link.isUsable() || !link.offers(index)) {
+            if (tried || !link.isUsable() || !link.offers(index) || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.stopsDue > 0 || state.chunks.isAsked(link.number)) {
@@ -195,7 +198,10 @@ final class Pulls {
         boolean othersWill = false;
         for (BulkPeer link : worstLast()) {
             boolean gives = link.offers(index) || mayBring(link, index);
-            if (!gives || !link.isUsable() || endGame.isLate(index, link.number)) {
+            if (!gives
+                    || !link.isUsable()
+                    || endGame.isLate(index, link.number)
+                    || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.number == lastTried || link.wrong.get(index)) {
@@ -218,7 +224,7 @@ final class Pulls {
     }
 
     /**
-     * The links on which least is asked for first, but that to the source, on whose uplink all depend, behind them, and behind that those to
+     * The links on which least is asked for first, but that to the source, on whose uplink all depend, and those to other sites behind them, and last those to
      * peers that sent what was wrong.
      */
     private List<BulkPeer> worstLast() {
@@ -226,6 +232,7 @@ final class Pulls {
         state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());
         order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
+                .thenComparing(link -> link.remote)
                 .thenComparing(state::leadsToSource)
                 .thenComparing(link -> open.getOrDefault(link.number, 0)));
         return order;

@@ -2,10 +2,17 @@ package dev.banyan.overlay.bulk.transfer;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The members that a transfer is addressed to. Other members relay its control messages, and see its content only if it is small enough to
  * travel in the announcement.
+ *
+ * <p>Names that do not fit into an announcement make a selection. It is announced by its size and its selector; the source sends the names to the
+ * root, which tells each recipient. The selector travels as a name that no member can have, so a version without selections selects nobody.
  *
  * @param names distinct and sorted; empty for all members
  */
@@ -13,8 +20,66 @@ public record RecipientSet(List<String> names) {
     /** Every member, including those that join later. */
     public static final RecipientSet ALL = new RecipientSet(List.of());
 
+    private static final String SELECTION = "selected=";
+    private static final Pattern SELECTION_SIZE = Pattern.compile(SELECTION + "(\\d{1,9}):.*", Pattern.DOTALL);
+    private static final int SELECTOR_CHARS_MAX = 200;
+
     public RecipientSet {
         names = names.stream().distinct().sorted().toList();
+    }
+
+    /**
+     * Returns a selection.
+     *
+     * @param members distinct names
+     * @param selector how the user has selected them
+     */
+    public static RecipientSet selection(List<String> members, String selector) {
+        String text = selector.codePoints()
+                .limit(SELECTOR_CHARS_MAX)
+                .filter(c -> !Character.isISOControl(c))
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+        return new RecipientSet(members).plus(SELECTION + members.size() + ":" + text);
+    }
+
+    private Optional<String> selector() {
+        int index = Collections.binarySearch(names, SELECTION);
+        int next = index < 0 ? -index - 1 : index;
+        return next < names.size() && names.get(next).startsWith(SELECTION)
+                ? Optional.of(names.get(next))
+                : Optional.empty();
+    }
+
+    /** Whether only the source and the root know all names. */
+    public boolean isSelection() {
+        return selector().isPresent();
+    }
+
+    /** This set as it is announced. */
+    public RecipientSet announced() {
+        return selector().map(selector -> new RecipientSet(List.of(selector))).orElse(this);
+    }
+
+    /** Returns this set with one more name. */
+    public RecipientSet plus(String name) {
+        return new RecipientSet(Stream.concat(names.stream(), Stream.of(name)).toList());
+    }
+
+    /** The names of the recipients, as far as they are known here; empty for all members. */
+    public List<String> members() {
+        return isSelection()
+                ? names.stream().filter(name -> !name.startsWith(SELECTION)).toList()
+                : names;
+    }
+
+    /** The number of recipients; 0 for all members. */
+    public int size() {
+        return selector()
+                .map(SELECTION_SIZE::matcher)
+                .filter(Matcher::matches)
+                .map(size -> Integer.parseInt(size.group(1)))
+                .orElse(names.size());
     }
 
     /** Whether every member is a recipient. */

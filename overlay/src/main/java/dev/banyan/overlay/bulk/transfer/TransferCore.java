@@ -180,6 +180,11 @@ public final class TransferCore {
      * @param role what the peer is to this node, in the group's tree or by the plan of a stripe
      */
     public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
+        return linkOpened(nowNanos, link, peer, role, false);
+    }
+
+    /** As {@link #linkOpened(long, int, NodeId, LinkRole)}. A {@code remote} peer is in another site, and is used only as planned or as a last resort. */
+    public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean remote) {
         state.nowNanos = nowNanos;
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
@@ -191,7 +196,9 @@ public final class TransferCore {
                     "this node has reached its limit of " + state.settings.linkLimit()
                             + " links for the transfer (banyan.bulk.link-limit)"));
         } else {
-            open(new BulkPeer(link, peer, role));
+            BulkPeer opened = new BulkPeer(link, peer, role);
+            opened.remote = remote;
+            open(opened);
         }
         return update();
     }

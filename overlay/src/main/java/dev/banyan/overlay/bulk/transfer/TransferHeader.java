@@ -115,6 +115,16 @@ public record TransferHeader(
         return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
     }
 
+    /** This header with other recipients. */
+    public TransferHeader to(RecipientSet others) {
+        return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
+    }
+
+    /** This header as it is announced; see {@link RecipientSet#announced}. */
+    public TransferHeader announced() {
+        return recipients.isSelection() ? to(recipients.announced()) : this;
+    }
+
     /** This header with another file name and kind. */
     public TransferHeader as(String name, TransferKind other) {
         return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
@@ -196,7 +206,9 @@ public record TransferHeader(
 
     /** Whether both describe the same transfer, ignoring the data that older relays drop. */
     public boolean agreesWith(TransferHeader other) {
-        return as(fileName, kind.essentials()).equals(other.as(other.fileName, other.kind.essentials()));
+        return announced()
+                .as(fileName, kind.essentials())
+                .equals(other.announced().as(other.fileName, other.kind.essentials()));
     }
 
     /** Whether both have the same cache key or, if they have none, the same file name and source name. */

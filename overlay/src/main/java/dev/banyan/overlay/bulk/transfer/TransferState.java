@@ -24,6 +24,7 @@ final class TransferState {
     TransferHeader header;
 
     final StreamEnd end = new StreamEnd(this);
+    final SiteBorder border = new SiteBorder(this);
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;

@@ -205,7 +205,7 @@ final class UpstreamChoice {
 
     /** When a present upstream counts as idle if nothing comes; {@link TreeProtocol#NEVER} if that would change nothing. */
     long nextWakeNanos() {
-        long next = TreeProtocol.NEVER;
+        long next = state.border.nextWakeNanos();
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < patienceEndsNanos;
             if (waits && needsUpstream(stripe)) {
@@ -314,6 +314,14 @@ final class UpstreamChoice {
     /** The one that the plan names, if it has not been tried yet or has something to give again after it was given up. */
     private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = planned(stripe, current);
+        BulkPeer holder = planned != null && planned.remote
+                ? state.border.holder(stripe, current, current != null && isIdle(stripe, current))
+                : null;
+        if (holder != null) {
+            // So that the stripe returns to the planned parent as soon as the holder has nothing more.
+            turns[stripe].takenAsPlanned = NO_LINK;
+            return holder;
+        }
         if (planned == null || planned == current) {
             return null;
         }
@@ -340,10 +348,10 @@ final class UpstreamChoice {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current != null) {
             boolean gives = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
-            return gives && !state.leadsToSource(current) ? current : null;
+            return gives && !state.leadsToSource(current) && !current.remote ? current : null;
         }
         List<BulkPeer> others = state.links.values().stream()
-                .filter(link -> link.isUsable() && !state.leadsToSource(link))
+                .filter(link -> link.isUsable() && !state.leadsToSource(link) && !link.remote)
                 .toList();
         int most =
                 others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
@@ -363,7 +371,7 @@ final class UpstreamChoice {
             return false;
         }
         boolean gives = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
-                || (state.leadsToSource(current) && keepsUp(stripe, planned));
+                || ((state.leadsToSource(current) || current.remote) && keepsUp(stripe, planned));
         if (!gives) {
             returnLater(stripe, planned);
         }
@@ -416,6 +424,9 @@ final class UpstreamChoice {
             if (state.leadsToSource(link) && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
+            if (isBeyondBorder(stripe, link)) {
+                continue;
+            }
             if (isDefault(link)) {
                 if (!isPlanned()) {
                     return link;
@@ -446,6 +457,9 @@ final class UpstreamChoice {
             if (state.leadsToSource(link) && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
+            if (isBeyondBorder(stripe, link)) {
+                continue;
+            }
             int offers = link == current ? 0 : link.offersOf(missing);
             if (offers > few) {
                 return link;
@@ -460,12 +474,19 @@ final class UpstreamChoice {
     /** The way to the source has opened after a default was taken that has nothing: no reason to wait. */
     private @Nullable BulkPeer learntFromInsteadOf(int stripe, BulkPeer current) {
         for (BulkPeer link : state.links.values()) {
-            if (link != current && link.isUsable() && preference(link) == 0) {
+            if (link != current && link.isUsable() && preference(link) == 0 && !isBeyondBorder(stripe, link)) {
                 BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
                 return current.offersOf(missing) == 0 && link.offersOf(missing) > 0 ? link : null;
             }
         }
         return null;
+    }
+
+    /** Whether the peer is in another site, and has nothing to give or may not be used yet. */
+    private boolean isBeyondBorder(int stripe, BulkPeer link) {
+        return link.remote
+                && state.header.isPlanned()
+                && ((offersNothing(stripe, link) && !link.pureRelay) || !state.border.allows(stripe, link));
     }
 
     /** Usable links, those to be preferred first, else in the order of their opening. */
@@ -494,7 +515,7 @@ final class UpstreamChoice {
     }
 
     /**
-     * Without a plan: learnt from, parent, others. With one, whose source sends each chunk once: the source last. Behind all who sent what
+     * Without a plan: learnt from, parent, others. With one, whose source sends each chunk once: the source and other sites last. Behind all who sent what
      * was wrong.
      */
     private int preference(BulkPeer link) {
@@ -502,7 +523,7 @@ final class UpstreamChoice {
             return LAST_CHOICE;
         }
         if (isPlanned()) {
-            return state.leadsToSource(link) ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
+            return state.leadsToSource(link) || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
         }
         return isLearntFrom(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;
     }

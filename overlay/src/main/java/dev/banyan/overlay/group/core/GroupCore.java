@@ -2,10 +2,12 @@ package dev.banyan.overlay.group.core;
 
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.bulk.coordinator.GroupView;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -27,6 +29,7 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -67,6 +70,7 @@ public final class GroupCore {
             TransferSettings transfer,
             LiveSettings live,
             StateSettings state,
+            SiteLabel siteLabel,
             Duration leaveTimeout) {}
 
     /**
@@ -85,7 +89,8 @@ public final class GroupCore {
     private final StateActions stateActions;
     private final Supplier<StreamHost> streamHost;
     private final TreeLinks links = new TreeLinks();
-    private final MemberEntry ownEntry;
+    private MemberEntry ownEntry;
+    private final GroupView view = new View();
     private final MemberTable memberTable;
     private final Contacts contacts;
     private final Departure departure;
@@ -111,6 +116,9 @@ public final class GroupCore {
     private long publishedBytes;
     private boolean registered;
 
+    /** Whether this node has an entry in the member table. */
+    private boolean listed;
+
     /**
      * A node that is not in the tree yet.
      *
@@ -121,14 +129,15 @@ public final class GroupCore {
         this.self = self.id();
         this.settings = settings;
         this.attachment = attachment;
-        this.directory = new TransferCoordinator(self, settings.directory());
+        this.directory = new TransferCoordinator(self, settings.directory(), view);
         this.actions = host.group();
         this.stateActions = host.state();
         this.streamHost = host.streams();
         this.ownEntry = new MemberEntry(
                 this.self,
                 this.self.isDialable() ? self.dataAddress() : this.self.displayAddress(),
-                WireVersions.OWN.newest());
+                WireVersions.OWN.newest(),
+                self.siteOrNone());
         this.memberTable = new MemberTable(this.self);
         this.contacts = new Contacts(this.self, attachment, memberTable);
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
@@ -171,7 +180,7 @@ public final class GroupCore {
      * @return empty: the peer has no business here, since without a plan only tree neighbours give to each other
      */
     public Optional<LinkRole> roleOnBulkLink(TransferHeader header, NodeId peer) {
-        if (header.isOpen()) {
+        if (header.isOpen() || header.recipients().isSelection()) {
             return Optional.of(LinkRole.CHILD);
         }
         if (!header.involves(peer)) {
@@ -182,6 +191,33 @@ public final class GroupCore {
             return Optional.of(link.role);
         }
         return header.isPlanned() ? Optional.of(LinkRole.CHILD) : Optional.empty();
+    }
+
+    /** Whether a peer of a transfer is known to be in another site. */
+    public boolean isInOtherSite(TransferId id, NodeId peer) {
+        return directory
+                .peer(id, peer)
+                .flatMap(Routing.Peer::site)
+                .or(() -> view.siteOf(peer))
+                .filter(site -> !site.equals(attachment.site()))
+                .isPresent();
+    }
+
+    private final class View implements GroupView {
+        @Override
+        public Optional<NodeId> childTowards(NodeId member) {
+            return attachment.childTowards(member);
+        }
+
+        @Override
+        public Optional<Site> siteOf(NodeId member) {
+            StateCore shared = state;
+            return attachment
+                    .siteOf(member)
+                    .or(() -> shared == null
+                            ? Optional.empty()
+                            : settings.siteLabel().of(member.name(), table -> shared.valueOf(member.name(), table)));
+        }
     }
 
     /**
@@ -225,6 +261,7 @@ public final class GroupCore {
     public void register(long now) {
         if (!registered) {
             registered = true;
+            listed = true;
             put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(ownEntry.encode()));
         }
     }
@@ -410,6 +447,9 @@ public final class GroupCore {
         begin(now);
         pacing.dataSent(now);
         Optional<String> refusal = values().put(now, table, writtenMillis, value);
+        if (table.equals(SiteLabel.TABLE)) {
+            tellTree(new Input.SiteLabelled(value.map(settings.siteLabel()::of).orElse(Site.NONE)));
+        }
         finish();
         return refusal;
     }
@@ -480,6 +520,7 @@ public final class GroupCore {
     /** Removes this node's entry from the member table while its tree links are still open. */
     void deregister() {
         registered = true;
+        listed = false;
         tellState(core -> {
             core.put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.empty());
             core.flushNow(nowNanos);
@@ -609,6 +650,8 @@ public final class GroupCore {
             rootChanged(changed.root().equals(self));
         } else if (event instanceof TreeEvent.ParentChanged) {
             contacts.parentChanged(nowNanos);
+        } else if (event instanceof TreeEvent.SiteChanged changed) {
+            siteChanged(changed.site());
         } else if (root && event instanceof TreeEvent.MemberAttached came) {
             if (!detached.isEmpty()) {
                 tellOfMembers();
@@ -618,6 +661,14 @@ public final class GroupCore {
             detached.add(went);
         }
         actions.changed(event);
+    }
+
+    private void siteChanged(Site site) {
+        ownEntry = ownEntry.in(site);
+        carryOut(directory.siteChanged(nowNanos, site));
+        if (listed) {
+            values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.of(ownEntry.encode()));
+        }
     }
 
     /** At the root: thousands may come or go with one input, and transfers need to look at themselves only once. */

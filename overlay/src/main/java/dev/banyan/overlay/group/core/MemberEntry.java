@@ -4,6 +4,9 @@ import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -13,17 +16,29 @@ import java.util.Optional;
  * @param id the member, whose name is that of the entry's owner
  * @param linkAddress {@code host:port} of its link port; {@code outbound} if it only dials out
  * @param version the newest protocol version that it supports
+ * @param site omitted from the value if it is {@link Site#NONE}; otherwise URL-encoded, after a letter that says whether it is inferred
  */
-public record MemberEntry(NodeId id, String linkAddress, int version) {
+public record MemberEntry(NodeId id, String linkAddress, int version, Site site) {
     /** The name of the reserved state table. */
     public static final String TABLE = StateCore.MEMBER_TABLE;
 
     private static final int FIELDS = 4;
-    private static final int BYTES_MAX = 1024;
+    private static final int BYTES_MAX = 2048;
+    private static final String LABELLED = "L";
+    private static final String INFERRED = "I";
+
+    /** Returns this entry with another site. */
+    MemberEntry in(Site other) {
+        return new MemberEntry(id, linkAddress, version, other);
+    }
 
     /** Returns the value to write to the table. */
     public Value encode() {
         String text = id.incarnation() + " " + id.address() + " " + linkAddress + " " + version;
+        if (!site.isNone()) {
+            text += " " + (site.inferred() ? INFERRED : LABELLED)
+                    + URLEncoder.encode(site.path(), StandardCharsets.UTF_8);
+        }
         return new Value(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -33,13 +48,17 @@ public record MemberEntry(NodeId id, String linkAddress, int version) {
             return Optional.empty();
         }
         String text = new String(value.bytes(), StandardCharsets.UTF_8);
-        String[] fields = text.split(" ", FIELDS + 1);
+        String[] fields = text.split(" ", FIELDS + 2);
         if (fields.length < FIELDS || hasControlCharacter(text)) {
             return Optional.empty();
         }
         try {
             NodeId id = new NodeId(owner, Long.parseLong(fields[0]), fields[1]);
-            return Optional.of(new MemberEntry(id, fields[2], Integer.parseInt(fields[3])));
+            return Optional.of(new MemberEntry(
+                    id,
+                    fields[2],
+                    Integer.parseInt(fields[3]),
+                    fields.length > FIELDS ? siteOf(fields[FIELDS]) : Site.NONE));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -48,6 +67,13 @@ public record MemberEntry(NodeId id, String linkAddress, int version) {
     /** Returns the member that an entry of the table names; empty if the entry is a removal or malformed. */
     public static Optional<NodeId> idOf(Entry entry) {
         return entry.value().flatMap(value -> decode(entry.owner(), value)).map(MemberEntry::id);
+    }
+
+    private static Site siteOf(String field) {
+        boolean known = field.startsWith(LABELLED) || field.startsWith(INFERRED);
+        return known
+                ? new Site(URLDecoder.decode(field.substring(1), StandardCharsets.UTF_8), field.startsWith(INFERRED))
+                : Site.NONE;
     }
 
     private static boolean hasControlCharacter(String text) {

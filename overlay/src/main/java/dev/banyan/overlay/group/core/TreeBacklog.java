@@ -1,9 +1,10 @@
 package dev.banyan.overlay.group.core;
 
+import dev.banyan.overlay.bulk.coordinator.PlanPiece;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.state.core.StateMessage;
 import java.util.ArrayDeque;
+import java.util.Collection;
 
 /**
  * Applies back-pressure to the announcements, plans and query responses of one tree link. A new neighbour is sent those of all kept transfers, which in a
@@ -39,6 +40,9 @@ public final class TreeBacklog {
     /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
     static final int PLANS_MAX = 512;
 
+    /** Of one plan; enough for the routes of 100,000 members. A member whose route is dropped asks for it. */
+    private static final int PIECES_MAX = 16_384;
+
     /** Bytes of responses that are written to a full link. A quarter of what the link tolerates by default. */
     static final int RESPONSE_OVERFILL_BYTES = 512 << 10;
 
@@ -48,7 +52,7 @@ public final class TreeBacklog {
     private final Wire wire;
     private final ArrayDeque<Runnable> ordered = new ArrayDeque<>(0);
     /** The unsent parts of one plan per transfer, the most recent plan first. No element is empty. */
-    private final ArrayDeque<ArrayDeque<TransferMessage.Plan>> plans = new ArrayDeque<>(0);
+    private final ArrayDeque<ArrayDeque<PlanPiece>> plans = new ArrayDeque<>(0);
 
     private final ArrayDeque<StateMessage.Answers> responses = new ArrayDeque<>(0);
     private long overfillBytes;
@@ -59,7 +63,7 @@ public final class TreeBacklog {
 
     /** Writes or queues a message. */
     public void send(TransferMessage message) {
-        if (message instanceof TransferMessage.Plan part) {
+        if (message instanceof PlanPiece part) {
             queue(part);
             resume();
             return;
@@ -67,7 +71,9 @@ public final class TreeBacklog {
         if (message instanceof TransferMessage.Ended ended) {
             plans.removeIf(parts -> parts.element().id().equals(ended.id()));
         }
-        if (ordered.isEmpty() && (!(message instanceof TransferMessage.Announce) || wire.isWritable())) {
+        boolean mayWait =
+                message instanceof TransferMessage.Announce || message instanceof TransferMessage.RecipientsNamed;
+        if (ordered.isEmpty() && (!mayWait || wire.isWritable())) {
             wire.write(message);
         } else {
             queue(() -> wire.write(message));
@@ -108,12 +114,12 @@ public final class TreeBacklog {
         }
     }
 
-    private void queue(TransferMessage.Plan part) {
-        for (ArrayDeque<TransferMessage.Plan> parts : plans) {
-            TransferMessage.Plan queued = parts.element();
+    private void queue(PlanPiece part) {
+        for (ArrayDeque<PlanPiece> parts : plans) {
+            PlanPiece queued = parts.element();
             if (queued.id().equals(part.id())) {
-                int order = versionOf(part).compareTo(versionOf(queued));
-                if (order == 0 && parts.stream().noneMatch(other -> other.first() == part.first())) {
+                int order = part.version().compareTo(queued.version());
+                if (order == 0 && parts.size() < PIECES_MAX && !isQueued(part, parts)) {
                     parts.add(part);
                 }
                 if (order <= 0) {
@@ -123,7 +129,7 @@ public final class TreeBacklog {
                 break;
             }
         }
-        ArrayDeque<TransferMessage.Plan> parts = new ArrayDeque<>();
+        ArrayDeque<PlanPiece> parts = new ArrayDeque<>();
         parts.add(part);
         plans.addFirst(parts);
         if (plans.size() > PLANS_MAX) {
@@ -131,8 +137,11 @@ public final class TreeBacklog {
         }
     }
 
-    private static StripePlan.Version versionOf(TransferMessage.Plan part) {
-        return new StripePlan.Version(part.epoch(), part.root());
+    private static boolean isQueued(PlanPiece piece, Collection<PlanPiece> queued) {
+        return piece instanceof TransferMessage.Plan part
+                && queued.stream()
+                        .anyMatch(
+                                other -> other instanceof TransferMessage.Plan known && known.first() == part.first());
     }
 
     /** Whether nothing is waiting. */
@@ -154,12 +163,12 @@ public final class TreeBacklog {
         } else if (!responses.isEmpty()) {
             wire.write(responses.remove());
         } else if (!plans.isEmpty()) {
-            ArrayDeque<TransferMessage.Plan> parts = plans.element();
-            TransferMessage.Plan part = parts.remove();
+            ArrayDeque<PlanPiece> parts = plans.element();
+            PlanPiece part = parts.remove();
             if (parts.isEmpty()) {
                 plans.remove();
             }
-            wire.write(part);
+            wire.write((TransferMessage) part);
         }
     }
 

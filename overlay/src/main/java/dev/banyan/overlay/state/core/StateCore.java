@@ -169,6 +169,11 @@ public final class StateCore {
                 && (entry.value().isEmpty() || !isAlive(entry));
     }
 
+    /** An owner's value in a table, whether or not it is still a member. */
+    public Optional<Value> valueOf(String owner, String table) {
+        return Optional.ofNullable(entries.get(owner, table)).flatMap(Entry::value);
+    }
+
     /** All entries of an owner. */
     List<Entry> of(String owner) {
         return entries.of(owner);

@@ -42,7 +42,7 @@ public abstract class OneDirectory {
     }
 
     OneDirectory(CoordinatorSettings settings) {
-        directory = new TransferCoordinator(Fixtures.member(SELF), settings);
+        directory = new TransferCoordinator(Fixtures.member(SELF), settings, new NeighboursOnly());
     }
 
     private static CoordinatorSettings settings(int transfersMax, int membersMax) {

@@ -10,6 +10,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -131,7 +132,7 @@ class OutboundPlanTest {
     void aNewcomerTurnsToTheSourceIfNoOtherMemberCanBeDialled() {
         StripePlan plan = plan(planner(reachable(0)), roster(1, 12));
 
-        assertThat(plan.parentsOf(outbound(99), Set.of())).containsOnly(Optional.of(reachable(0)));
+        assertThat(plan.parentsOf(outbound(99), Site.NONE, Set.of())).containsOnly(Optional.of(reachable(0)));
     }
 
     @ParameterizedTest

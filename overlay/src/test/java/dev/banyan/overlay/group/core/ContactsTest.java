@@ -10,6 +10,7 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ class ContactsTest {
     }
 
     private static Entry entry(NodeId member) {
-        MemberEntry value = new MemberEntry(member, "host:2", 5);
+        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE);
         return new Entry(member.name(), MemberEntry.TABLE, member.incarnation(), 1, 0, Optional.of(value.encode()));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.TransferJacksonModule;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.NeighboursOnly;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
@@ -75,7 +76,7 @@ class TreeBacklogTest {
     }
 
     private static TransferCoordinator coordinator(NodeId node) {
-        return new TransferCoordinator(Fixtures.member(node), Fixtures.directorySettings());
+        return new TransferCoordinator(Fixtures.member(node), Fixtures.directorySettings(), new NeighboursOnly());
     }
 
     private static TransferId id(int number) {

@@ -48,6 +48,7 @@ public final class ConsoleFiles extends AllDirectives {
             "place",
             "reports",
             "send",
+            "sites",
             "transfers",
             "tree",
             "words");

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an
  *     older node
  * @param role {@code core} or {@code edge}; null from an older node, whose members are all core nodes
+ * @param site null if the member has none, or the node does not know it
  */
 public record MemberLine(
         String name,
@@ -29,7 +30,8 @@ public record MemberLine(
         @Nullable Double rttMillis,
         boolean rttEstimated,
         @Nullable Boolean labelsKnown,
-        @Nullable String role) {
+        @Nullable String role,
+        @Nullable String site) {
     private static final double MILLI_NANOS = 1e6;
 
     public MemberLine {
@@ -41,7 +43,8 @@ public record MemberLine(
             Instant now,
             @Nullable RoundTrip roundTrip,
             boolean labelsKnown,
-            @Nullable NodeRole role) {
+            @Nullable NodeRole role,
+            @Nullable String site) {
         long seconds = Math.max(0, Duration.between(member.since(), now).toSeconds());
         return new MemberLine(
                 member.name(),
@@ -51,6 +54,7 @@ public record MemberLine(
                 roundTrip == null ? null : roundTrip.time().toNanos() / MILLI_NANOS,
                 roundTrip != null && roundTrip.estimated(),
                 labelsKnown,
-                role == null ? null : role.text());
+                role == null ? null : role.text(),
+                site == null || site.isEmpty() ? null : site);
     }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param hooks null if no recipient runs a hook
  * @param rehearsal the result of a dry run, once {@code done}; otherwise null
  * @param rollbackVersion the target version of a rollback; otherwise null
+ * @param crossSite null unless the group has several sites; the estimate of a dry run, once {@code done}
  */
 public record SendReport(
         String id,
@@ -41,12 +42,36 @@ public record SendReport(
         List<String> notes,
         @Nullable Hooks hooks,
         @Nullable DryRun rehearsal,
-        @Nullable String rollbackVersion) {
+        @Nullable String rollbackVersion,
+        @Nullable CrossSite crossSite) {
     public SendReport {
         unfinished = List.copyOf(unfinished);
         missing = List.copyOf(missing);
         // An earlier version does not send them.
         notes = List.copyOf(Objects.requireNonNullElse(notes, List.of()));
+    }
+
+    /** Returns this report with the measured traffic between sites. */
+    public SendReport with(CrossSite measured) {
+        return new SendReport(
+                id,
+                fileName,
+                fileBytes,
+                members,
+                verified,
+                failed,
+                verifiedBytes,
+                bytesSent,
+                seconds,
+                done,
+                error,
+                unfinished,
+                missing,
+                notes,
+                hooks,
+                rehearsal,
+                rollbackVersion,
+                measured);
     }
 
     /**

@@ -8,8 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transfer its state on this node
  * @param members on the source, all recipients sorted by name; on any other node, only that node
+ * @param crossSite null unless the group has several sites
  */
-public record TransferMembers(TransferReport transfer, List<Member> members) {
+public record TransferMembers(
+        TransferReport transfer,
+        List<Member> members,
+        @Nullable CrossSite crossSite) {
     public TransferMembers {
         members = List.copyOf(members);
     }

@@ -40,6 +40,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
      * @param fanOut maximum number of children
      * @param links the parent, then the children by name
      * @param role {@code core} or {@code edge}; null from an older node, and for a member that has just joined
+     * @param site null if the member has none, or the node does not know it
      */
     public record Node(
             String name,
@@ -51,7 +52,8 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
             @Nullable Double coordinateErrorP50,
             int fanOut,
             List<Link> links,
-            @Nullable String role) {
+            @Nullable String role,
+            @Nullable String site) {
         public Node {
             children = List.copyOf(children);
             links = List.copyOf(links);

@@ -25,7 +25,8 @@ final class AdminPaths {
             "/v1/state/TABLE/changes",
             "/v1/transfers",
             TRANSFER,
-            TRANSFER + "/members");
+            TRANSFER + "/members",
+            TRANSFER + "/links");
 
     /** GET, with the admin token. */
     static final List<String> STREAMS =

@@ -11,6 +11,7 @@ import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
 import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import java.net.InetSocketAddress;
@@ -168,7 +169,10 @@ final class AdminRoutes extends AllDirectives {
                         parts -> get(() -> withoutParameters(() -> transfer(TransferPath.id(parts), backend::sent)))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("members"),
-                        parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))));
+                        parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))),
+                path(
+                        segment("v1").slash("transfers").slash(segments(3)).slash("links"),
+                        parts -> get(() -> withoutParameters(() -> links(TransferPath.id(parts))))));
     }
 
     private Route values() {
@@ -256,8 +260,8 @@ final class AdminRoutes extends AllDirectives {
                                 withoutParameters(() -> body(bytes -> cancel(TransferPath.id(parts), bytes))))),
                 path(
                         segment("v1").slash("limits"),
-                        () -> post(() -> withoutParameters(
-                                () -> body(bytes -> limits(backend.limits(RequestBody.limitsChange(bytes))))))),
+                        () -> post(() ->
+                                withoutParameters(() -> body(bytes -> changeLimits(RequestBody.limitsChange(bytes)))))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
                 path(
                         segment("v1").slash("edges").slash("reset"),
@@ -285,7 +289,16 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route limits(NodeLimits limits) {
-        return complete(Responses.json(StatusCodes.OK, limits));
+        return complete(Responses.json(StatusCodes.OK, LimitsReport.of(limits, backend.crossSiteLimit())));
+    }
+
+    private Route changeLimits(RequestBody.LimitsChange change) {
+        change.crossSite().ifPresent(backend::crossSiteLimit);
+        return limits(backend.limits(change.node()));
+    }
+
+    private Route links(String id) {
+        return backend.members(id).isEmpty() ? members(id) : report(backend.links(id));
     }
 
     private Route cancel(String id, byte[] body) {

@@ -70,8 +70,9 @@ final class RequestBody {
     private static final String UP = "up";
     private static final String DOWN = "down";
     private static final String SOURCE = "source";
+    private static final String CROSS_SITE = "crossSite";
     private static final String LIMITS_FORM =
-            "; send one or more of \"up\", \"down\" and \"source\", such as {\"up\": \"40mbit\"}; \"0\" means no limit";
+            "; send one or more of \"up\", \"down\", \"source\" and \"crossSite\", such as {\"up\": \"40mbit\"}; \"0\" means no limit";
     private static final String VALUE = "value";
     private static final String VALUE_FORM = "; send {\"value\": \"any text\"}";
     private static final String QUESTION = "question";
@@ -341,18 +342,26 @@ final class RequestBody {
         return rate(object(body, Set.of(LIMIT), LIMIT_FORM), LIMIT, LIMIT_FORM);
     }
 
+    /**
+     * A change of the bandwidth limits.
+     *
+     * @param crossSite the new limit to other sites; empty if it stays
+     */
+    record LimitsChange(UnaryOperator<NodeLimits> node, Optional<Long> crossSite) {}
+
     /** Parses a change of the bandwidth limits. Limits that the body omits stay unchanged. */
-    static UnaryOperator<NodeLimits> limitsChange(byte[] body) {
-        JsonNode object = object(body, Set.of(UP, DOWN, SOURCE), LIMITS_FORM);
+    static LimitsChange limitsChange(byte[] body) {
+        JsonNode object = object(body, Set.of(UP, DOWN, SOURCE, CROSS_SITE), LIMITS_FORM);
         if (object.isEmpty()) {
             throw new BadRequestException("the body changes no limit" + LIMITS_FORM);
         }
         Map<String, Long> changed = new HashMap<>();
         object.fieldNames().forEachRemaining(name -> changed.put(name, rate(object, name, LIMITS_FORM)));
-        return limits -> new NodeLimits(
+        UnaryOperator<NodeLimits> node = limits -> new NodeLimits(
                 changed.getOrDefault(UP, limits.upBitsPerSecond()),
                 changed.getOrDefault(DOWN, limits.downBitsPerSecond()),
                 changed.getOrDefault(SOURCE, limits.sourceBitsPerSecond()));
+        return new LimitsChange(node, Optional.ofNullable(changed.get(CROSS_SITE)));
     }
 
     private static long rate(JsonNode object, String field, String form) {

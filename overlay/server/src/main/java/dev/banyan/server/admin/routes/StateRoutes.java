@@ -43,13 +43,15 @@ final class StateRoutes extends AllDirectives {
             Instant now = Instant.now();
             Set<String> labelled = backend.membersWithKnownLabels();
             Map<String, NodeRole> roles = backend.roles();
+            Map<String, String> sites = backend.sites();
             List<MemberLine> members = backend.groupMembers().stream()
                     .map(member -> MemberLine.of(
                             member,
                             now,
                             found.get(member.name()),
                             labelled.contains(member.name()),
-                            roles.get(member.name())))
+                            roles.get(member.name()),
+                            sites.get(member.name())))
                     .toList();
             return complete(Responses.json(StatusCodes.OK, Map.of("members", members)));
         });

@@ -1,10 +1,10 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.TreeReport;
@@ -111,17 +111,17 @@ public final class AdminClient {
         return connection.get("/v1/journal?limit=" + limit, Events.class).entries();
     }
 
-    public NodeLimits limits() {
-        return connection.get("/v1/limits", NodeLimits.class);
+    public LimitsReport limits() {
+        return connection.get("/v1/limits", LimitsReport.class);
     }
 
     /**
      * Changes some bandwidth limits, and returns all of them.
      *
-     * @param changes rates in the syntax of {@link BitRate}, for {@code up}, {@code down} or {@code source}
+     * @param changes rates in the syntax of {@link BitRate}, for {@code up}, {@code down}, {@code source} or {@code crossSite}
      */
-    public NodeLimits changeLimits(Map<String, String> changes) {
-        return connection.post("/v1/limits", changes, NodeLimits.class);
+    public LimitsReport changeLimits(Map<String, String> changes) {
+        return connection.post("/v1/limits", changes, LimitsReport.class);
     }
 
     /** Lets the cluster accept nodes of earlier releases again. */

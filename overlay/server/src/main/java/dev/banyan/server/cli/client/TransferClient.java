@@ -4,6 +4,7 @@ import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.UploadReport;
@@ -50,6 +51,11 @@ public final class TransferClient {
     /** Returns the progress of each recipient, as far as the node knows it. */
     public TransferMembers recipients(String id) {
         return connection.get("/v1/transfers/" + id + "/members", TransferMembers.class);
+    }
+
+    /** Asks the members over which links the content has flowed. */
+    public TransferLinks links(String id) {
+        return connection.get("/v1/transfers/" + id + "/links", TransferLinks.class);
     }
 
     /**

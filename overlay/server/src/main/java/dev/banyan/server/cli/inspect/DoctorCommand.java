@@ -3,6 +3,7 @@ package dev.banyan.server.cli.inspect;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
@@ -12,9 +13,11 @@ import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.doctor.Doctor;
 import dev.banyan.server.doctor.Finding;
+import dev.banyan.server.doctor.SiteCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,13 +82,22 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
             return new Report(false, List.of(new Finding("configuration", true, String.valueOf(e.getMessage()))));
         }
         Optional<NodeStatus> running;
+        List<MemberLine> members;
         try {
             running = client().filter(AdminClient::isReachable).map(AdminClient::status);
+            members = running.filter(
+                            status -> status.site() != null && status.place().attached())
+                    .flatMap(status -> client())
+                    .map(AdminClient::members)
+                    .orElse(List.of());
         } catch (CommandFailedException e) {
             // Any other finding would be a consequence of the process at that address.
             return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
         }
-        return new Report(running.isPresent(), Doctor.examine(settings, running));
+        return new Report(
+                running.isPresent(),
+                Stream.concat(Doctor.examine(settings, running).stream(), SiteCheck.examine(members).stream())
+                        .toList());
     }
 
     /** Returns empty if the node has never written its admin address. */

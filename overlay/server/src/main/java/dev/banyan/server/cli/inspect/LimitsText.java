@@ -1,20 +1,22 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.NodeLimits;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Formats a node's bandwidth limits. */
 public final class LimitsText {
     private LimitsText() {}
 
     /** Such as {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
-    public static String of(NodeLimits limits) {
+    public static String of(LimitsReport limits) {
         List<String> words = new ArrayList<>();
         add(words, limits.upBitsPerSecond(), "up");
         add(words, limits.downBitsPerSecond(), "down");
         add(words, limits.sourceBitsPerSecond(), "as a source");
+        add(words, Objects.requireNonNullElse(limits.crossSiteBitsPerSecond(), 0L), "to other sites");
         return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 

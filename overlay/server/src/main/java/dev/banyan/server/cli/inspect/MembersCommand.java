@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
                     + " marked with ~ are estimated from network coordinates; the others are measured.",
             "Set labels in a node's configuration, as in 'banyan.labels { role = web }', and select"
                     + " members by label with --to or --where in other commands.",
-            "A group with edge nodes also has a column for each member's role (banyan.role). A large group is"
+            "A group with edge nodes also has a column for each member's role (banyan.role), and a group with sites one for its site. A large group is"
                     + " summarized on stderr, and a terminal shows only its first 50 members, core nodes first. The"
                     + " exit code is 1 if no member matches the filters."
         },
@@ -133,6 +133,7 @@ public final class MembersCommand implements Runnable {
         Table table = new Table()
                 .name("member")
                 .text("role", 1)
+                .text("site", 1)
                 .text("address", 2)
                 .figure("uptime", 2)
                 .figure("round trip", 2)
@@ -141,6 +142,7 @@ public final class MembersCommand implements Runnable {
             table.row(List.of(
                     member.name(),
                     hasEdges ? roleOf(member) : "",
+                    Objects.requireNonNullElse(member.site(), ""),
                     member.address(),
                     Format.duration(Duration.ofSeconds(member.runsSeconds())),
                     roundTrip(member),

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Listing;
@@ -48,6 +48,7 @@ public final class StatusText {
         boolean isEdge = NodeRole.EDGE.text().equals(status.role());
         text.line("cluster", status.cluster() + ", group " + status.group());
         text.roles(status);
+        text.site(status.site());
         text.line(
                 "addresses",
                 (isEdge ? "" : "control " + status.controlAddress() + ", ") + "links " + status.dataAddress());
@@ -59,7 +60,7 @@ public final class StatusText {
             text.membership(status.membership());
         }
         text.place(status.place());
-        text.traffic(status.traffic());
+        text.traffic(status.traffic(), status.site());
         text.topics(status.topics());
         text.slow(status.slow());
         text.line(
@@ -223,16 +224,26 @@ public final class StatusText {
         }
     }
 
-    private void traffic(NodeStatus.Traffic traffic) {
+    private void site(NodeStatus.@Nullable SiteStatus site) {
+        if (site != null && !site.name().isEmpty()) {
+            line(
+                    "site",
+                    site.name() + "; sent " + Format.bytes(site.crossSiteBytesSent())
+                            + " of file data to other sites, received " + Format.bytes(site.crossSiteBytesReceived()));
+        }
+    }
+
+    private void traffic(NodeStatus.Traffic traffic, NodeStatus.@Nullable SiteStatus site) {
         line(
                 "traffic",
                 "sent " + Format.bytes(traffic.bulkBytesSent()) + " of file data and "
                         + Format.bytes(traffic.treeBytesSent()) + " on tree links, received "
                         + Format.bytes(traffic.bytesReceived()) + "; "
-                        + LimitsText.of(new NodeLimits(
+                        + LimitsText.of(new LimitsReport(
                                 traffic.upLimitBitsPerSecond(),
                                 traffic.downLimitBitsPerSecond(),
-                                traffic.sourceLimitBitsPerSecond())));
+                                traffic.sourceLimitBitsPerSecond(),
+                                site == null ? null : site.limitBitsPerSecond())));
         if (!traffic.linkEnds().isEmpty()) {
             line("links ended", LinkReasonText.of(traffic.linkEnds()));
         }

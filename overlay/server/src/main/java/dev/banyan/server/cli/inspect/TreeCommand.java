@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
             "Draw the group's distribution tree.",
             "Queries every member for its current position. Each line shows a member's round-trip time"
                     + " to its parent, the bytes that the parent has sent to it since the parent started, and its"
-                    + " number of children. In a group with edge nodes, the core nodes are marked.",
+                    + " number of children. In a group with edge nodes, the core nodes are marked. A site is shown where the tree enters it.",
             "A large group is summarized on stderr, and a terminal shows only as many levels as fit into 50 lines."
         },
         footer = {"banyan tree", "banyan tree --depth 2", "# The path to web-7, and its subtree", "banyan tree web-7"})

@@ -129,6 +129,11 @@ final class TreeText {
         if (hasEdges && NodeRole.CORE.text().equals(node.role())) {
             remarks.add(NodeRole.CORE.text());
         }
+        Optional<String> parentSite =
+                Optional.ofNullable(node.parent()).flatMap(shape::node).map(TreeReport.Node::site);
+        if (!parentSite.equals(Optional.ofNullable(node.site())) || (node.site() != null && tops.contains(name))) {
+            remarks.add(node.site() == null ? "no site" : "site " + node.site());
+        }
         if (children > 0) {
             remarks.add(Format.count(children, "child", "children"));
             if (shownChildren(name).isEmpty()) {

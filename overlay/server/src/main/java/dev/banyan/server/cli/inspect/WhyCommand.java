@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "Shows what caused the member's last change of parent, why it chose the new parent and which"
                     + " candidates it rejected, with the values that it knew at the time.",
             "A candidate's cost is the delay from the root through that candidate, plus a fraction of"
-                    + " the delay of the link to it."
+                    + " the delay of the link to it. A candidate in another site costs at least 500 ms more."
         },
         footer = {"banyan why web-7"})
 public final class WhyCommand implements Runnable {

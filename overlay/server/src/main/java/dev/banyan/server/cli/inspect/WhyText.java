@@ -7,6 +7,7 @@ import dev.banyan.server.cli.text.Table;
 import dev.banyan.server.cli.text.Wrapping;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a member's last change of parent and the candidates that it considered. */
@@ -20,15 +21,23 @@ final class WhyText {
             return List.of(report.member() + " is not attached to the tree yet");
         }
         List<String> lines = new ArrayList<>(Wrapping.lines(
-                report.member() + " " + place(change) + " since " + journal.time(change.at()), width, 2));
+                report.member() + inSite(report) + " " + place(change) + " since " + journal.time(change.at()),
+                width,
+                2));
         String reason = EventText.reason(change);
         if (!reason.isEmpty()) {
             lines.addAll(Wrapping.lines("reason: " + reason, width, 2));
         }
         if (change.reason() != null && change.to() != null) {
-            lines.addAll(options(change.to(), change, change.reason()).lines(width));
+            lines.addAll(options(change.to(), change, change.reason(), report.sites())
+                    .lines(width));
         }
         return lines;
+    }
+
+    private static String inSite(WhyReport report) {
+        String site = report.sites().get(report.member());
+        return site == null ? "" : " (site " + site + ")";
     }
 
     private static String place(JournalEntry change) {
@@ -38,15 +47,18 @@ final class WhyText {
         return change.to() == null ? "has been the root" : "has been a child of " + change.to();
     }
 
-    private static Table options(String parent, JournalEntry change, JournalEntry.Reason reason) {
+    private static Table options(
+            String parent, JournalEntry change, JournalEntry.Reason reason, Map<String, String> sites) {
         Table table = new Table()
                 .name("")
+                .text("site", 0)
                 .figure("round trip", 0)
                 .figure("from the root", 1)
                 .figure("cost", 1)
                 .text("", 0);
         table.row(List.of(
                 parent,
+                sites.getOrDefault(parent, ""),
                 millis(change.rttMillis()),
                 millis(change.delayToRootMillis()),
                 millis(reason.costMillis()),
@@ -54,6 +66,7 @@ final class WhyText {
         reason.turnedDown()
                 .forEach(o -> table.row(List.of(
                         o.member(),
+                        sites.getOrDefault(o.member(), ""),
                         millis(o.rttMillis()),
                         millis(o.delayToRootMillis()),
                         millis(o.costMillis()),

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.overlay.NodeLimits;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.inspect.LimitsText;
@@ -51,6 +51,14 @@ public final class LimitsCommand implements Runnable {
                     + " (banyan.bulk.source-limit).")
     private @Nullable BitRate source;
 
+    @Option(
+            names = "--cross-site",
+            paramLabel = "RATE",
+            converter = LimitConverter.class,
+            description =
+                    "The upload limit to members in other sites; --up also applies (banyan.bulk.cross-site-limit).")
+    private @Nullable BitRate crossSite;
+
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
@@ -67,8 +75,9 @@ public final class LimitsCommand implements Runnable {
         put(changes, "up", up);
         put(changes, "down", down);
         put(changes, "source", source);
+        put(changes, "crossSite", crossSite);
         AdminClient client = node.client();
-        NodeLimits limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
+        LimitsReport limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
         if (json) {
             console.printJson(limits);
         } else {

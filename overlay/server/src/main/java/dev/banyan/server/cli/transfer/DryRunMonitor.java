@@ -52,6 +52,7 @@ final class DryRunMonitor {
                 : "about " + Format.estimate(rehearsal.seconds());
         console.print(report.fileName() + ", " + Format.bytes(report.fileBytes()) + ": "
                 + Format.count(rehearsal.lacking().size(), "member", "members") + " would receive it; " + time);
+        CrossSiteText.of(report.crossSite()).ifPresent(text -> console.print("  " + text));
         List<List<String>> rows = new ArrayList<>();
         rehearsal
                 .lacking()

@@ -25,6 +25,7 @@ final class RecipientsText {
                         + how(transfer) + verifiedCount(transfer),
                 width,
                 2));
+        CrossSiteText.of(found.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
         List<Member> members = new ArrayList<>(found.members());
         if (listing.shortens(members.size())) {

@@ -62,7 +62,7 @@ public final class TransferMonitor {
             }
         }
         begun.notes().forEach(note -> console.note("banyan: " + note));
-        SendReport report = wait.isNone() ? begun : watch(client, begun);
+        SendReport report = wait.isNone() ? begun : withCrossSite(client, watch(client, begun));
         if (json) {
             console.printJson(report);
         } else if (wait.isNone()) {
@@ -74,6 +74,19 @@ public final class TransferMonitor {
             requireAll(report);
         } else if (!wait.isNone()) {
             requireSome(report);
+        }
+    }
+
+    /** The figure is only informative, so a failure to get it does not fail the transfer. */
+    private SendReport withCrossSite(AdminClient client, SendReport report) {
+        if (report.crossSite() == null || report.bytesSent() == 0) {
+            return report;
+        }
+        try {
+            return report.with(client.transfers().links(report.id()).crossSite());
+        } catch (CommandFailedException e) {
+            console.note("banyan: the traffic between sites is unknown: " + e.getMessage());
+            return report;
         }
     }
 
@@ -148,6 +161,7 @@ public final class TransferMonitor {
         boolean enough =
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
+        CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
         if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
             console.note("banyan: no data was sent: the recipients already had this content");
         }

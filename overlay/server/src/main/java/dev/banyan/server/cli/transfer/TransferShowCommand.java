@@ -14,7 +14,7 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Show each recipient's progress in a transfer.",
             "Works during and after the transfer. Run this on the source; any other node knows only its"
-                    + " own progress."
+                    + " own progress. In a group with several sites, any node also shows the bytes between them."
         },
         footer = {"banyan transfers show node-1/1700000000000/3"})
 final class TransferShowCommand implements Runnable {
@@ -46,6 +46,10 @@ final class TransferShowCommand implements Runnable {
     @Override
     public void run() {
         TransferMembers found = parent.client().recipients(id);
+        if (found.crossSite() != null) {
+            found = new TransferMembers(
+                    found.transfer(), found.members(), parent.client().links(id).crossSite());
+        }
         if (json) {
             console.printJson(found);
         } else {

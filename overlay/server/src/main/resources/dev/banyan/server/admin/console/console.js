@@ -8,6 +8,7 @@ import { ask, order, Refused, repeat, signIn } from "./node.js";
 import { PlaceView } from "./place.js";
 import { JournalView, LimitsView, StateView, TopicsView } from "./reports.js";
 import { Sender } from "./send.js";
+import { SitesView } from "./sites.js";
 import { TransfersView } from "./transfers.js";
 import { TreeView } from "./tree.js";
 
@@ -78,11 +79,48 @@ function open({ readOnly }) {
     const views = [transfers, place, new TopicsView(), new StateView(report), new JournalView(), new LimitsView(readOnly)];
     let shown = transfers;
 
+    const sites = new SitesView(at("sites"), (name) => select(name));
+    /** The links of the selected transfer. */
+    let used = null;
+    /** Whether the user has chosen the drawing by site; null until they choose. */
+    let bySite = null;
+    let filesRun = false;
+
+    const draw = () => {
+        const hasSites = new Set([...group.members.values()].map((member) => member.site ?? "")).size > 1;
+        const links = used?.id === transfers.selected ? used : null;
+        const showsSites = bySite ?? (hasSites || links !== null);
+        at("tree").hidden = showsSites;
+        at("sites").hidden = !showsSites;
+        at("layout").hidden = !showsSites && !hasSites && links === null;
+        say(at("layout"), showsSites ? "Show the tree" : links ? "Show the transfer's links" : "Group by site");
+        let caption = filesRun ? "Lines show the group's tree. Open a transfer to see the links that it uses." : "";
+        if (showsSites && links) {
+            const between = hasSites ? `; ${format.bytes(links.crossSite.bytes)} between sites` : "";
+            const unknown = links.unreported.length ? `. No report from ${format.names(links.unreported)}` : "";
+            caption = `Lines show the links of the open transfer${between}${unknown}.`;
+        }
+        say(at("routes"), caption);
+        if (showsSites) sites.update(group, links?.links ?? null);
+        else if (group.members.size) tree.update(group);
+    };
+    at("layout").addEventListener("click", () => {
+        bySite = at("sites").hidden;
+        draw();
+    });
+
+    const showLinks = async () => {
+        const id = transfers.selected;
+        if (id === null) return;
+        used = { id, ...(await ask(`/v1/transfers/${id}/links`)) };
+        draw();
+    };
+
     const showFiles = async () => {
         const running = await transfers.poll();
         group.files(running, performance.now());
-        at("routes").hidden = running.length === 0;
-        if (group.members.size) tree.update(group);
+        filesRun = running.length > 0;
+        draw();
     };
 
     const tabs = views.map((view, i) => {
@@ -150,7 +188,7 @@ function open({ readOnly }) {
     const showTree = async () => {
         const known = group.members.size;
         group.tree(await ask("/v1/tree"), performance.now());
-        tree.update(group);
+        draw();
         place.tree(group);
         const apart = [
             group.adrift.length ? `Not connected to a root: ${format.names(group.adrift.map((m) => m.name))}` : "",
@@ -181,6 +219,7 @@ function open({ readOnly }) {
     show(transfers);
     const treeMillis = () => Math.min(TREE_MILLIS[1], Math.max(TREE_MILLIS[0], group.members.size * TREE_MILLIS_PER_MEMBER));
     repeat(() => report(showTree()), treeMillis);
+    repeat(() => report(showLinks()), treeMillis);
     repeat(() => report(showStatus()), () => STATUS_MILLIS);
     repeat(() => report(showFiles()), () => FILES_MILLIS);
     repeat(() => (shown === transfers ? Promise.resolve() : report(shown.poll())), () => VIEW_MILLIS);

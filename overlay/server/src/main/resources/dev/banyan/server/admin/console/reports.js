@@ -91,6 +91,7 @@ const LIMITS = [
     ["up", "upBitsPerSecond", "Upload"],
     ["down", "downBitsPerSecond", "Download"],
     ["source", "sourceBitsPerSecond", "Upload as source"],
+    ["crossSite", "crossSiteBitsPerSecond", "Upload to other sites"],
 ];
 
 export class LimitsView {

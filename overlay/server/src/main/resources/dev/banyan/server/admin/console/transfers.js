@@ -51,6 +51,8 @@ export class TransfersView {
     title = "Transfers";
     #open = new Set();
     #members = new Map();
+    /** The ID of the transfer that was opened last and is still open; null if there is none. */
+    selected = null;
 
     constructor(send, readOnly, report) {
         this.readOnly = readOnly;
@@ -65,6 +67,7 @@ export class TransfersView {
     async poll() {
         const { transfers } = await ask("/v1/transfers");
         transfers.reverse();
+        if (!transfers.some((t) => t.id === this.selected)) this.selected = null;
         const wanted = transfers.filter(
             (t, i) => this.#open.has(t.id) || (runs(t) && isOwn(t) && i < WATCHED_MAX),
         );
@@ -89,6 +92,7 @@ export class TransfersView {
         toggle.addEventListener("click", () => {
             const opens = !this.#open.delete(id);
             if (opens) this.#open.add(id);
+            this.selected = [...this.#open].at(-1) ?? null;
             toggle.ariaExpanded = String(opens);
             more.hidden = !opens;
             this.report(this.poll());

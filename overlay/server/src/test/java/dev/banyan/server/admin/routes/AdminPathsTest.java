@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +105,7 @@ class AdminPathsTest {
 
     @Test
     void tellsWhyAMemberHasItsPlace() throws Exception {
-        assertReport(node.get("/v1/members/node-4/why"), new WhyReport("node-4", FakeBackend.ENTRY));
+        assertReport(node.get("/v1/members/node-4/why"), new WhyReport("node-4", FakeBackend.ENTRY, new TreeMap<>()));
         HttpResponse<String> unknown = node.get("/v1/members/no%20one/why");
         assertThat(unknown.statusCode()).isEqualTo(404);
         assertThat(unknown.body()).contains("unknown member 'no one'", "banyan members");

@@ -21,6 +21,7 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
@@ -34,6 +35,7 @@ import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
@@ -67,6 +69,8 @@ import org.apache.pekko.util.ByteString;
 /** A node that answers what it is told to, and remembers what it was asked. */
 final class FakeBackend implements AdminBackend {
     static final String ID = "node-1/1700000000000/3";
+    private volatile long crossSiteLimit;
+
     static final SendReport SENT = new SendReport(
             ID,
             "app.tar",
@@ -82,6 +86,7 @@ final class FakeBackend implements AdminBackend {
             List.of(new SendReport.Unfinished("node-3", 500)),
             List.of(new SendReport.Missing("node-4", "FAILED", "the disk is full")),
             List.of(),
+            null,
             null,
             null,
             null);
@@ -107,8 +112,8 @@ final class FakeBackend implements AdminBackend {
             false,
             false,
             null);
-    static final TransferMembers MEMBERS =
-            new TransferMembers(TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)));
+    static final TransferMembers MEMBERS = new TransferMembers(
+            TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null);
     static final JournalEntry ENTRY = new JournalEntry(
             "2024-01-01T12:00:01.123Z",
             "PARENT_CHANGED",
@@ -133,7 +138,8 @@ final class FakeBackend implements AdminBackend {
                     0.25,
                     4,
                     List.of(new TreeReport.Link("node-2", "CHILD", 0.4, 10, 20)),
-                    "core")),
+                    "core",
+                    null)),
             List.of("node-5"),
             List.of());
     static final NodeStatus STATUS = new NodeStatus(
@@ -172,7 +178,8 @@ final class FakeBackend implements AdminBackend {
                     new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L))),
             new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null),
             "core",
-            new TreeMap<>(Map.of("core", 1, "edge", 3)));
+            new TreeMap<>(Map.of("core", 1, "edge", 3)),
+            new NodeStatus.SiteStatus("eu", 0, 700, 300));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -221,7 +228,7 @@ final class FakeBackend implements AdminBackend {
     public Optional<CompletionStage<WhyReport>> why(String member) {
         calls.add("why " + member);
         return member.equals("node-4")
-                ? Optional.of(CompletableFuture.completedFuture(new WhyReport(member, ENTRY)))
+                ? Optional.of(CompletableFuture.completedFuture(new WhyReport(member, ENTRY, new TreeMap<>())))
                 : Optional.empty();
     }
 
@@ -469,5 +476,27 @@ final class FakeBackend implements AdminBackend {
     @Override
     public void leave() {
         calls.add("leave");
+    }
+
+    @Override
+    public Map<String, String> sites() {
+        return Map.of();
+    }
+
+    @Override
+    public CompletionStage<TransferLinks> links(String id) {
+        TransferTraffic traffic =
+                new TransferTraffic(List.of(new TransferTraffic.Link("node-1", "node-3", 500, true)), List.of());
+        return CompletableFuture.completedFuture(TransferLinks.of(traffic, Map.of("node-3", "us")));
+    }
+
+    @Override
+    public long crossSiteLimit() {
+        return crossSiteLimit;
+    }
+
+    @Override
+    public void crossSiteLimit(long bitsPerSecond) {
+        crossSiteLimit = bitsPerSecond;
     }
 }

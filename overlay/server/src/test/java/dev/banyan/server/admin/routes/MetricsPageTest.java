@@ -27,7 +27,7 @@ class MetricsPageTest {
     private static final List<Section> SECTIONS = List.of(
             new Section("Node and cluster", "banyan_(build|node|uptime|cluster|group|certificate)_.*"),
             new Section("Tree", "banyan_tree_.*"),
-            new Section("Links", "banyan_(link|messages|limit)_.*"),
+            new Section("Links", "banyan_(link|messages|limit|cross_site_limit)_.*"),
             new Section("Transfers and downloads", "banyan_(transfer|fetched).*"),
             new Section("Topics", "banyan_(topics|stream|publishers|subscriptions|demotions|slow).*"),
             new Section("Resources", "banyan_(disk|buffer|event_loop|pause).*"),

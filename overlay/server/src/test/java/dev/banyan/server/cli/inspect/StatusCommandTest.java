@@ -194,7 +194,8 @@ class StatusCommandTest extends AdminCommandTest {
                 null,
                 null,
                 role,
-                new TreeMap<>(Map.of("core", 2, "edge", edges)));
+                new TreeMap<>(Map.of("core", 2, "edge", edges)),
+                null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);
         return json;

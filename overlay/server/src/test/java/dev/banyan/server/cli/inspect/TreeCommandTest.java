@@ -112,7 +112,17 @@ class TreeCommandTest extends AdminCommandTest {
                 .map(Link::peer)
                 .toList();
         return new Node(
-                name, parent, children, depth, parent == null ? 0 : 1.5, attached, null, 4, List.of(links), "core");
+                name,
+                parent,
+                children,
+                depth,
+                parent == null ? 0 : 1.5,
+                attached,
+                null,
+                4,
+                List.of(links),
+                "core",
+                null);
     }
 
     private static Link down(String child, long bytes) {

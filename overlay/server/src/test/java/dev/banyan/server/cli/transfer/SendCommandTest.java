@@ -241,6 +241,7 @@ class SendCommandTest extends AdminCommandTest {
                 List.of(),
                 null,
                 rehearsal,
+                null,
                 null);
     }
 
@@ -376,6 +377,7 @@ class SendCommandTest extends AdminCommandTest {
                 missing,
                 List.of(),
                 hooks,
+                null,
                 null,
                 null);
     }

@@ -98,6 +98,7 @@ class StallDetectorTest {
                 List.of(),
                 null,
                 null,
+                null,
                 null);
     }
 }

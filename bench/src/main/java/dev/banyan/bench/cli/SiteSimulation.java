@@ -1,0 +1,71 @@
+package dev.banyan.bench.cli;
+
+import dev.banyan.bench.simulate.SimulationPlan;
+import dev.banyan.bench.simulate.SiteScenario;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** {@code banyan simulate --sites}: parses the layout, runs the {@link SiteScenario} and prints its result. */
+final class SiteSimulation {
+    private static final Pattern LAYOUT = Pattern.compile("([1-9]\\d?)(?:[xX]([1-9]\\d?))?");
+
+    /** The options of the command that apply; the others describe the scenario without sites. */
+    static final Set<String> OPTIONS = Set.of("--sites", "--members", "--seed", "--fan-out", "--protocol", "--json");
+
+    private final SiteScenario scenario;
+
+    /** @throws IllegalArgumentException if the layout is malformed or needs more members */
+    SiteSimulation(String layout, SimulationPlan plan) {
+        Matcher counts = LAYOUT.matcher(layout);
+        if (!counts.matches()) {
+            throw new IllegalArgumentException(
+                    "--sites must be a number of sites such as 3, or regions and zones such as 3x3, was " + layout);
+        }
+        this.scenario = new SiteScenario(
+                plan,
+                Integer.parseInt(counts.group(1)),
+                counts.group(2) == null ? 1 : Integer.parseInt(counts.group(2)));
+    }
+
+    /** @throws CommandFailedException if a member did not get the file */
+    void run(Console console, boolean json) {
+        SiteScenario.Report report = scenario.run();
+        if (json) {
+            console.printJson(report);
+        } else {
+            lines(report).forEach(console::print);
+        }
+        if (report.verified() < report.members() - 1) {
+            throw new CommandFailedException(
+                    "only " + report.verified() + " of " + (report.members() - 1) + " recipients received the file");
+        }
+    }
+
+    private static List<String> lines(SiteScenario.Report report) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("", "members", "tree entries", "copies in", "minimum", "unicast"));
+        report.sites()
+                .forEach(row -> rows.add(List.of(
+                        row.name(),
+                        "" + row.members(),
+                        "" + row.treeEntries(),
+                        Format.decimal(row.copies(), 2),
+                        "" + row.minimum(),
+                        "" + row.unicast())));
+        List<String> lines =
+                new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
+        lines.add(Format.bytes(report.fileBytes()) + " reached " + report.verified() + " recipients in "
+                + Format.decimal(report.seconds(), 2) + " virtual s; the source sent "
+                + Format.decimal(report.sourceCopies(), 2) + " copies");
+        lines.add(Format.decimal(report.crossings(), 2) + " copies crossed between sites; the minimum is "
+                + report.minimum() + ", unicast needs " + report.unicast());
+        return lines;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.banyan.bench.distribute;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Hosts in several sites, assigned in turn from the source on. The hosts of a site share one network namespace: they reach each other without a
+ * limit, and share the rate-limited link to the other sites.
+ */
+final class SiteHosts implements BenchHosts {
+    private final HostNetwork network;
+    private final int sites;
+
+    /** @param network has one namespace for each site */
+    SiteHosts(HostNetwork network, int sites) {
+        this.network = network;
+        this.sites = sites;
+    }
+
+    @Override
+    public String address(int host) {
+        return network.address(host % sites);
+    }
+
+    @Override
+    public List<String> on(int host) {
+        return network.on(host % sites);
+    }
+
+    /** What the host's whole site has sent to others. */
+    @Override
+    public long sentBytes(int host) {
+        return network.sentBytes(host % sites);
+    }
+
+    @Override
+    public Optional<String> site(int host) {
+        return Optional.of("site-" + (host % sites + 1));
+    }
+
+    @Override
+    public List<Long> enteredBytes() {
+        return IntStream.range(0, sites).mapToObj(network::receivedBytes).toList();
+    }
+}

@@ -1,0 +1,23 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.NodeLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's bandwidth limits, in bits per second; 0 for no limit. See {@link NodeLimits}.
+ *
+ * @param crossSiteBitsPerSecond the send rate to other sites; null from an older node
+ */
+public record LimitsReport(
+        long upBitsPerSecond,
+        long downBitsPerSecond,
+        long sourceBitsPerSecond,
+        @Nullable Long crossSiteBitsPerSecond) {
+    public static LimitsReport of(NodeLimits limits, long crossSiteBitsPerSecond) {
+        return new LimitsReport(
+                limits.upBitsPerSecond(),
+                limits.downBitsPerSecond(),
+                limits.sourceBitsPerSecond(),
+                crossSiteBitsPerSecond);
+    }
+}

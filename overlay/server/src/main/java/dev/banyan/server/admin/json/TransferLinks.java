@@ -1,0 +1,30 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.TransferTraffic;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The links over which the content of a transfer has flowed.
+ *
+ * @param links sorted by recipient, then by sender
+ * @param unreported members that did not respond or run an earlier release; their links are missing
+ */
+public record TransferLinks(List<TransferTraffic.Link> links, CrossSite crossSite, List<String> unreported) {
+    public TransferLinks {
+        links = List.copyOf(links);
+        unreported = List.copyOf(unreported);
+    }
+
+    /** Returns the report, given the members' sites by name. */
+    public static TransferLinks of(TransferTraffic traffic, Map<String, String> sites) {
+        SortedMap<String, Long> bySite = new TreeMap<>();
+        traffic.links().stream()
+                .filter(TransferTraffic.Link::crossesSites)
+                .forEach(link -> bySite.merge(sites.getOrDefault(link.to(), ""), link.bytes(), Long::sum));
+        return new TransferLinks(
+                traffic.links(), CrossSite.of(bySite, traffic.unreported().size()), traffic.unreported());
+    }
+}

@@ -1,0 +1,56 @@
+package dev.banyan.server.doctor;
+
+import dev.banyan.server.admin.json.MemberLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds the members for which a transfer crosses between sites more often than once. */
+public final class SiteCheck {
+    private static final String CHECK = "sites";
+    private static final String OUTBOUND = "outbound";
+    private static final int NAMES_MAX = 3;
+
+    private SiteCheck() {}
+
+    /** Returns the notes about the members of a group; none if they are in a single site. */
+    public static List<Finding> examine(List<MemberLine> members) {
+        SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
+        members.stream()
+                .filter(member -> !Boolean.FALSE.equals(member.labelsKnown()))
+                .forEach(member -> sites.computeIfAbsent(
+                                Objects.requireNonNullElse(member.site(), ""), absent -> new ArrayList<>())
+                        .add(member));
+        List<Finding> findings = new ArrayList<>();
+        if (sites.size() < 2) {
+            return findings;
+        }
+        sites.forEach((site, inSite) -> {
+            if (site.isEmpty()) {
+                findings.add(
+                        new Finding(
+                                CHECK,
+                                false,
+                                names(inSite) + (inSite.size() == 1 ? " has" : " have")
+                                        + " no site, so data reaches them as if they were one more site; set the label that banyan.site-label names"));
+            } else if (inSite.size() > 1
+                    && inSite.stream().allMatch(member -> member.address().equals(OUTBOUND))) {
+                findings.add(
+                        new Finding(
+                                CHECK,
+                                false,
+                                "all " + inSite.size() + " members of site " + site
+                                        + " only dial out, so each receives its own copy from another site; let one of them accept links (banyan.link.inbound = on)"));
+            }
+        });
+        return findings;
+    }
+
+    private static String names(List<MemberLine> members) {
+        return members.stream().limit(NAMES_MAX).map(MemberLine::name).collect(Collectors.joining(", "))
+                + (members.size() > NAMES_MAX ? " and " + (members.size() - NAMES_MAX) + " more" : "");
+    }
+}

@@ -1,0 +1,130 @@
+package dev.banyan.sim;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Places simulated members in sites of unequal sizes, and counts the file data that enters each site and region. Member 0 is in the first site. */
+public final class SimSites implements SimTraffic {
+    private static final long INSIDE_NANOS = 200_000;
+    private static final long BETWEEN_ZONES_NANOS = 500_000;
+    private static final long BETWEEN_REGIONS_NANOS = 20_000_000;
+
+    /** The weights of the sites' sizes, repeated. */
+    private static final int[] WEIGHTS = {3, 1, 4, 2};
+
+    private final List<Site> sites = new ArrayList<>();
+    private final int zones;
+    private final int[] siteOfMember;
+
+    /** By site or region. */
+    private final SortedMap<String, Long> enteredBytes = new TreeMap<>();
+
+    /**
+     * @param zones in each region; with 1, a region is a single site
+     * @throws IllegalArgumentException if there are fewer members than sites
+     */
+    public SimSites(int regions, int zones, int members, long seed) {
+        if (regions < 1 || zones < 1 || members < regions * zones) {
+            throw new IllegalArgumentException(
+                    regions * zones + " sites need at least as many members, was " + members);
+        }
+        this.zones = zones;
+        List<Integer> lots = new ArrayList<>();
+        for (int site = 0; site < regions * zones; site++) {
+            String region = (zones == 1 ? "site-" : "region-") + (site / zones + 1);
+            sites.add(Site.labelled(zones == 1 ? region : region + "/zone-" + (site % zones + 1)));
+            lots.addAll(Collections.nCopies(WEIGHTS[site % WEIGHTS.length], site));
+        }
+        SplittableRandom random = new SplittableRandom(seed);
+        this.siteOfMember = IntStream.range(0, members)
+                .map(member -> member < sites.size() ? member : lots.get(random.nextInt(lots.size())))
+                .toArray();
+    }
+
+    public Site siteOf(int member) {
+        return sites.get(siteOfMember[member]);
+    }
+
+    /** The one-way delay: 0.2 ms inside a site, 0.5 ms between the zones of a region, and 20 ms between regions. */
+    public long oneWayNanos(int from, int to) {
+        int one = siteOfMember[from];
+        int other = siteOfMember[to];
+        return one == other ? INSIDE_NANOS : one / zones == other / zones ? BETWEEN_ZONES_NANOS : BETWEEN_REGIONS_NANOS;
+    }
+
+    /** The names of all regions and sites, each region before its zones. */
+    public SortedSet<String> names() {
+        SortedSet<String> names = new TreeSet<>();
+        sites.forEach(site -> names.addAll(namesOf(site)));
+        return names;
+    }
+
+    private static List<String> namesOf(Site site) {
+        List<String> scopes = site.scopes();
+        return scopes.subList(1, scopes.size());
+    }
+
+    /** The indices of the members in a region or site. */
+    public List<Integer> membersOf(String name) {
+        return IntStream.range(0, siteOfMember.length)
+                .filter(member -> namesOf(siteOf(member)).contains(name))
+                .boxed()
+                .toList();
+    }
+
+    /** The regions and sites that a link between two members enters. */
+    private List<String> entered(NodeId from, NodeId to) {
+        Site sender = siteOf(SimNames.index(from));
+        Site recipient = siteOf(SimNames.index(to));
+        return sender.equals(recipient) ? List.of() : namesOf(recipient).subList(0, recipient.distanceTo(sender) - 1);
+    }
+
+    @Override
+    public void chunk(NodeId from, NodeId to, int bytes) {
+        entered(from, to).forEach(name -> enteredBytes.merge(name, (long) bytes, Long::sum));
+    }
+
+    /** The file data that has entered a region or site since the last {@link #resetCounts}, in bytes. */
+    public long enteredBytes(String name) {
+        return enteredBytes.getOrDefault(name, 0L);
+    }
+
+    public void resetCounts() {
+        enteredBytes.clear();
+    }
+
+    /** By region and site, how many links of the group's tree enter it from the root. */
+    public SortedMap<String, Integer> treeEntries(SimGroup group) {
+        SortedMap<String, Integer> entries = new TreeMap<>();
+        names().forEach(name -> entries.put(name, 0));
+        for (SimNode node : group.alive()) {
+            node.attachment()
+                    .parent()
+                    .ifPresent(
+                            parent -> entered(parent, node.id()).forEach(name -> entries.merge(name, 1, Integer::sum)));
+        }
+        return entries;
+    }
+
+    /** Whether the members form one tree that enters each region and site at most once, and those of the root not at all. */
+    public boolean isEnteredOnce(SimGroup group) {
+        return group.notOneTree().isEmpty()
+                && group.alive()
+                        .get(0)
+                        .attachment()
+                        .root()
+                        .map(root -> namesOf(siteOf(SimNames.index(root.id()))))
+                        .filter(own -> treeEntries(group).entrySet().stream()
+                                .allMatch(entry -> entry.getValue() <= (own.contains(entry.getKey()) ? 0 : 1)))
+                        .isPresent();
+    }
+}

@@ -1,0 +1,29 @@
+package dev.banyan.overlay;
+
+import java.util.List;
+
+/**
+ * The links over which the content of a transfer has flowed, as reported by the members that received it.
+ *
+ * @param links sorted by recipient, then by sender
+ * @param unreported the members that did not report, because they did not respond or run an earlier release; their links are missing
+ */
+public record TransferTraffic(List<Link> links, List<String> unreported) {
+    public TransferTraffic {
+        links = List.copyOf(links);
+        unreported = List.copyOf(unreported);
+    }
+
+    /**
+     * The content that one member has received from another.
+     *
+     * @param bytes payload, including duplicates
+     * @param crossesSites whether the two are known to be in different sites
+     */
+    public record Link(String from, String to, long bytes, boolean crossesSites) {}
+
+    /** Returns the payload that has flowed between sites, in bytes. */
+    public long crossSiteBytes() {
+        return links.stream().filter(Link::crossesSites).mapToLong(Link::bytes).sum();
+    }
+}

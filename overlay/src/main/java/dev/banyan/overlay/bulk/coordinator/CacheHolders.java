@@ -1,0 +1,67 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** On the root: one member of each site that had content in its cache when it was last sought. It serves that site if a member there requests the content. */
+final class CacheHolders {
+    /** As many as there can be downloads. */
+    private static final int KEYS_MAX = 256;
+
+    private static final int SITES_MAX = 1024;
+
+    private final Map<String, Map<Site, NodeId>> holders = new LinkedHashMap<>();
+
+    void add(String key, Site site, NodeId member) {
+        Map<Site, NodeId> bySite = holders.computeIfAbsent(key, absent -> new TreeMap<>());
+        if (bySite.size() < SITES_MAX) {
+            bySite.putIfAbsent(site, member);
+        }
+        if (holders.size() > KEYS_MAX) {
+            holders.remove(holders.keySet().iterator().next());
+        }
+    }
+
+    /** The content is sought anew. */
+    void forget(String key) {
+        holders.remove(key);
+    }
+
+    /** The member has evicted the content. */
+    void remove(TransferRecord transfer, NodeId member) {
+        of(transfer).ifPresent(bySite -> bySite.values().remove(member));
+    }
+
+    private Optional<Map<Site, NodeId>> of(TransferRecord transfer) {
+        return transfer.header.kind().cacheKey().map(holders::get);
+    }
+
+    /** Adds the holders of the sites that have participants, except for the source's site. */
+    void addTo(
+            NavigableMap<NodeId, RosterMember> participants,
+            TransferRecord transfer,
+            SortedMap<NodeId, RosterMember> roster) {
+        Map<Site, NodeId> bySite = of(transfer).orElse(null);
+        RosterMember source = participants.get(transfer.header.source());
+        if (bySite == null || source == null) {
+            return;
+        }
+        for (Site site : participants.values().stream()
+                .map(RosterMember::site)
+                .distinct()
+                .toList()) {
+            NodeId node = bySite.get(site);
+            RosterMember holder = node == null ? null : roster.get(node);
+            if (holder != null && holder.member().slots() > 0 && !site.equals(source.site())) {
+                participants.put(holder.id(), holder.holdingContent());
+            }
+        }
+    }
+}

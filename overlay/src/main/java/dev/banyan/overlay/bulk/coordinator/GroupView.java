@@ -1,0 +1,15 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.Optional;
+
+/** What a {@link TransferCoordinator} asks about its group. Called during its inputs. */
+public interface GroupView {
+
+    /** The child in whose subtree a member is; empty if it is not below this node. */
+    Optional<NodeId> childTowards(NodeId member);
+
+    /** A member's site, also if it runs a version that has labels but no sites; empty if it is unknown. */
+    Optional<Site> siteOf(NodeId member);
+}

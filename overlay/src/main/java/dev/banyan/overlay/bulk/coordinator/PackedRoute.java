@@ -1,0 +1,54 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.Route;
+import dev.banyan.overlay.bulk.plan.Routing;
+import dev.banyan.overlay.bulk.transfer.StripeSet;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A {@link Route} in a message, which lists each peer once and refers to it by index. */
+public record PackedRoute(
+        NodeId node, boolean seated, boolean recipient, List<List<Integer>> candidates, List<Integer> children) {
+    public PackedRoute {
+        candidates = candidates.stream().map(List::copyOf).toList();
+        children = List.copyOf(children);
+        boolean fits = !candidates.isEmpty()
+                && candidates.size() <= StripeSet.COUNT_MAX
+                && candidates.stream().allMatch(ofStripe -> ofStripe.size() <= Route.CANDIDATES_MAX)
+                && children.size() <= Route.CHILDREN_MAX;
+        if (!fits) {
+            throw new IllegalArgumentException("the route of " + node + " has an invalid number of stripes or peers");
+        }
+    }
+
+    /** @param indices the peers of the message so far; extended by those of this route */
+    static PackedRoute of(Route route, Map<Routing.Peer, Integer> indices) {
+        Function<List<Routing.Peer>, List<Integer>> pack = peers -> peers.stream()
+                .map(peer -> indices.computeIfAbsent(peer, absent -> indices.size()))
+                .toList();
+        return new PackedRoute(
+                route.node(),
+                route.seated(),
+                route.recipient(),
+                route.candidates().stream().map(pack).toList(),
+                pack.apply(route.children()));
+    }
+
+    void requireIndicesBelow(int peerCount) {
+        if (Stream.concat(candidates.stream().flatMap(List::stream), children.stream())
+                .anyMatch(index -> index < 0 || index >= peerCount)) {
+            throw new IllegalArgumentException(
+                    "the route of " + node + " refers to a peer that its message does not list");
+        }
+    }
+
+    Route unpack(List<Routing.Peer> peers) {
+        Function<List<Integer>, List<Routing.Peer>> unpack =
+                indices -> indices.stream().map(peers::get).toList();
+        return new Route(
+                node, seated, recipient, candidates.stream().map(unpack).toList(), unpack.apply(children));
+    }
+}

@@ -1,0 +1,200 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.Routes;
+import dev.banyan.overlay.bulk.plan.Route;
+import dev.banyan.overlay.bulk.plan.Routing;
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distributes a large plan in pieces: each member receives its own {@link Route} and forwards those of its subtree. All members learn the version of the
+ * plan, and one that lacks a route of that version asks the root for it.
+ */
+final class RouteDistribution {
+    /** Bounds the work of one turn of the root's event loop. */
+    private static final int ROUTES_PER_TURN = 64;
+
+    /** A member waits this long for its route, and as long again for every {@link #SEATS_PER_PATIENCE} seats. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final int SEATS_PER_PATIENCE = 2000;
+
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    private final GroupView group;
+    private final MemberTracker roster;
+    private final Upstreams upstreams;
+
+    RouteDistribution(
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            GroupView group,
+            MemberTracker roster,
+            Upstreams upstreams) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.group = group;
+        this.roster = roster;
+        this.upstreams = upstreams;
+    }
+
+    /** This node, the root, has made a plan. */
+    void begin(TransferRecord transfer, StripePlan plan, List<Route> routes) {
+        StripePlan.Version version = plan.version();
+        Routes summary = new Routes(
+                transfer.header.id(),
+                version.epoch(),
+                version.root(),
+                plan.seats().size(),
+                true,
+                List.of(),
+                List.of());
+        adopt(transfer, summary, null);
+        transfer.plan = plan;
+        transfer.routes.unsent.addAll(routes);
+    }
+
+    private void adopt(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
+        transfer.plan = null;
+        transfer.planUntold.clear();
+        transfer.routes.unsent.clear();
+        transfer.routes.newest = summary;
+        transfer.results.sumProgress(summary.seatCount());
+        neighbourhood.passOn(summary, from);
+    }
+
+    /** Tells a new neighbour the version of the plan. */
+    void tell(TransferRecord transfer, NodeId peer) {
+        Routes newest = transfer.routes.newest;
+        if (newest != null) {
+            neighbourhood.tell(peer, like(newest, false, List.of(), List.of()));
+        }
+    }
+
+    private static Routes like(
+            Routes message, boolean distributing, List<Routing.Peer> peers, List<PackedRoute> routes) {
+        return new Routes(
+                message.id(), message.epoch(), message.root(), message.seatCount(), distributing, peers, routes);
+    }
+
+    void received(TransferRecord transfer, NodeId from, Routes message, long nowNanos) {
+        if (transfer.isNewerPlan(message.version())) {
+            adopt(transfer, like(message, message.distributing(), List.of(), List.of()), from);
+            long patiences = message.distributing() ? 1 + message.seatCount() / SEATS_PER_PATIENCE : 0;
+            transfer.routes.satisfied();
+            transfer.routes.askAt(nowNanos + patiences * PATIENCE.toNanos());
+            if (roster.isWhole()) {
+                transfer.schedule.replaced();
+            }
+        }
+        if (neighbourhood.role(from) == LinkRole.PARENT && transfer.routes.newest != null) {
+            deliver(
+                    transfer,
+                    message,
+                    message.routes().stream()
+                            .map(route -> route.unpack(message.peers()))
+                            .toList(),
+                    nowNanos);
+        }
+    }
+
+    /** A member needs its route. */
+    void wanted(TransferRecord transfer, NodeId member) {
+        if (!roster.isWhole()) {
+            neighbourhood.tellParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
+        } else {
+            roster.resendRoute(transfer, member);
+        }
+    }
+
+    void update(TransferRecord transfer, long nowNanos) {
+        RouteState state = transfer.routes;
+        Routes newest = state.newest;
+        if (newest == null) {
+            return;
+        }
+        if (needsRoute(transfer) && nowNanos >= state.askNanos()) {
+            state.asked(nowNanos);
+            wanted(transfer, neighbourhood.self);
+        }
+        List<Route> routes = new ArrayList<>();
+        while (routes.size() < ROUTES_PER_TURN && !state.unsent.isEmpty()) {
+            routes.add(state.unsent.remove());
+        }
+        for (Iterator<NodeId> members = state.wanted.iterator();
+                routes.size() < ROUTES_PER_TURN && members.hasNext(); ) {
+            roster.routeOf(transfer, members.next()).ifPresent(routes::add);
+            members.remove();
+        }
+        deliver(transfer, newest, routes, nowNanos);
+    }
+
+    private static boolean needsRoute(TransferRecord transfer) {
+        return transfer.takesPart && transfer.results.isUnderWay();
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(TransferRecord transfer, long nowNanos) {
+        RouteState state = transfer.routes;
+        if (state.newest == null) {
+            return TreeProtocol.NEVER;
+        } else if (!state.unsent.isEmpty() || !state.wanted.isEmpty()) {
+            return nowNanos;
+        }
+        return needsRoute(transfer) ? Math.max(nowNanos, state.askNanos()) : TreeProtocol.NEVER;
+    }
+
+    /** Follows this node's route, and sends the others towards their members. A route whose member has moved is dropped. */
+    private void deliver(TransferRecord transfer, Routes of, List<Route> routes, long nowNanos) {
+        if (routes.isEmpty()) {
+            return;
+        }
+        Map<NodeId, List<Route>> byChild = new LinkedHashMap<>();
+        for (Route route : routes) {
+            if (route.node().equals(neighbourhood.self)) {
+                follow(transfer, of.version(), route, nowNanos);
+            } else {
+                group.childTowards(route.node())
+                        .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
+                        .ifPresent(child -> byChild.computeIfAbsent(child, absent -> new ArrayList<>())
+                                .add(route));
+            }
+        }
+        byChild.forEach((child, below) -> send(child, of, below));
+    }
+
+    private void follow(TransferRecord transfer, StripePlan.Version version, Route route, long nowNanos) {
+        StripePlan.Version own = transfer.routes.own;
+        if (own == null || version.compareTo(own) > 0 || (version.equals(own) && !route.equals(transfer.routing))) {
+            transfer.routes.own = version;
+            if (transfer.planVersion().equals(Optional.of(version))) {
+                transfer.routes.satisfied();
+            }
+            upstreams.follow(transfer, route, route.recipient(), nowNanos);
+        }
+    }
+
+    private void send(NodeId child, Routes of, List<Route> routes) {
+        Map<Routing.Peer, Integer> indices = new LinkedHashMap<>();
+        List<PackedRoute> packed = new ArrayList<>();
+        for (int i = 0; i < routes.size(); i++) {
+            packed.add(PackedRoute.of(routes.get(i), indices));
+            // A peer takes more bytes than a result, and the last route may have added many.
+            if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
+                neighbourhood.tell(child, like(of, of.distributing(), List.copyOf(indices.keySet()), packed));
+                indices.clear();
+                packed.clear();
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.Route;
+import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What one node knows of a plan that is distributed as routes. */
+final class RouteState {
+    private static final long RETRY_NANOS_MIN = Duration.ofMillis(500).toNanos();
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(16).toNanos();
+
+    /** The newest plan that this node has heard of, without routes; null if there is none, or a whole plan has replaced it. */
+    TransferMessage.@Nullable Routes newest;
+
+    /** The version of this node's route; null before the first. */
+    StripePlan.@Nullable Version own;
+
+    /** On the root: the routes of the newest plan that are still to be sent. */
+    final ArrayDeque<Route> unsent = new ArrayDeque<>(0);
+
+    /** On the root: members that have asked for their route, or may have missed it. */
+    final Set<NodeId> wanted = new LinkedHashSet<>(0);
+
+    private long askNanos = TreeProtocol.NEVER;
+    private long retryNanos = RETRY_NANOS_MIN;
+
+    /** This node asks for its route at that time, unless it has a usable one by then. */
+    void askAt(long nanos) {
+        askNanos = Math.min(askNanos, nanos);
+    }
+
+    /** This node has a route and needs no other. */
+    void satisfied() {
+        askNanos = TreeProtocol.NEVER;
+        retryNanos = RETRY_NANOS_MIN;
+    }
+
+    long askNanos() {
+        return askNanos;
+    }
+
+    void asked(long nowNanos) {
+        askNanos = nowNanos + retryNanos;
+        retryNanos = Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
+    }
+
+    /** A whole plan is in force. */
+    void clear() {
+        newest = null;
+        unsent.clear();
+        wanted.clear();
+        satisfied();
+    }
+}

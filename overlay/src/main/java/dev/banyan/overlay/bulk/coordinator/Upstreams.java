@@ -1,0 +1,145 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.Routing;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Derives a transfer's upstreams at this node, and the links to dial, from the plan in force and the peers that are lost. */
+final class Upstreams {
+    private final Neighbourhood neighbourhood;
+    private final Lifecycle lifecycle;
+    private final Consumer<CoordinatorEffect> effects;
+
+    Upstreams(Neighbourhood neighbourhood, Lifecycle lifecycle, Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.lifecycle = lifecycle;
+        this.effects = effects;
+    }
+
+    /**
+     * Follows a new plan.
+     *
+     * @param selected whether the root says that this node is a recipient; matters only if the announcement does not name the recipients
+     */
+    void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
+        transfer.routing = routing;
+        transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
+        if (!transfer.takesPart && !transfer.released) {
+            if (selected && transfer.header.recipients().isSelection()) {
+                lifecycle.select(transfer);
+            } else if (routing.seated()) {
+                lifecycle.relay(transfer);
+            }
+        }
+        aim(transfer, routing, nowNanos);
+        if (!transfer.upstreams.isEmpty()) {
+            tell(transfer, routing);
+        }
+    }
+
+    /** A bulk link has opened, so a lost peer may be back. */
+    void reached(TransferRecord transfer, NodeId peer, long nowNanos) {
+        if (transfer.lostUpstreams.remove(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /** A peer cannot be reached: if it was to bring a stripe, or to take one from this source, somebody else is. */
+    void lost(TransferRecord transfer, NodeId peer, long nowNanos) {
+        boolean planned = transfer.isSource
+                ? transfer.plannedParents.containsKey(peer)
+                : transfer.upstreams.contains(Optional.of(peer));
+        if (planned && transfer.lostUpstreams.add(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /** A peer sent corrupt data: as {@link #lost}, but for good. */
+    void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
+        if (transfer.avoidedUpstreams.add(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    private void aimAnew(TransferRecord transfer, long nowNanos) {
+        Routing routing = transfer.routing;
+        if (routing == null) {
+            return;
+        }
+        List<Optional<NodeId>> before = transfer.upstreams;
+        aim(transfer, routing, nowNanos);
+        if (!transfer.upstreams.equals(before)) {
+            tell(transfer, routing);
+        }
+    }
+
+    /** A newcomer does not prefer an upstream in another site: the next plan gives its site one entry for all newcomers. */
+    private void tell(TransferRecord transfer, Routing routing) {
+        List<Optional<NodeId>> preferred = transfer.upstreams.stream()
+                .map(upstream -> upstream.filter(peer -> routing.seated() || !isInOtherSite(routing, peer)))
+                .toList();
+        effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), preferred));
+    }
+
+    private boolean isInOtherSite(Routing routing, NodeId peer) {
+        return routing.peer(peer)
+                .flatMap(Routing.Peer::site)
+                .filter(site -> !site.equals(neighbourhood.site))
+                .isPresent();
+    }
+
+    /** Links that are wanted are dialled from now on, and those that are no longer wanted are closed. */
+    private void aim(TransferRecord transfer, Routing routing, long nowNanos) {
+        List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
+        transfer.plannedParents.clear();
+        if (!transfer.takesPart) {
+            return;
+        }
+        if (!transfer.isSource) {
+            aimAtParents(transfer, routing, nowNanos);
+        } else if (!neighbourhood.self.isDialable()) {
+            routing.childrenToDial(transfer.lostUpstreams).forEach(child -> dial(transfer, routing, child));
+        }
+        for (NodeId peer : before) {
+            if (transfer.forget(peer)) {
+                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
+            }
+        }
+    }
+
+    private void aimAtParents(TransferRecord transfer, Routing routing, long nowNanos) {
+        TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
+        without.addAll(transfer.avoidedUpstreams);
+        transfer.upstreams = routing.upstreams(without);
+        TreeSet<NodeId> parents = new TreeSet<>();
+        if (routing.seated()) {
+            routing.upstreams(new TreeSet<>()).forEach(parent -> parent.ifPresent(parents::add));
+        }
+        for (NodeId parent : parents) {
+            // The child dials; of two that are each other's parents, the first. A peer that is avoided may still need
+            // this node's stripe.
+            boolean dials = routing.isChild(parent)
+                    ? neighbourhood.self.compareTo(parent) < 0
+                    : !transfer.avoidedUpstreams.contains(parent);
+            if (dials) {
+                dial(transfer, routing, parent);
+            }
+        }
+        for (Optional<NodeId> upstream : transfer.upstreams) {
+            upstream.filter(backup -> !parents.contains(backup) && !routing.isChild(backup))
+                    .ifPresent(backup -> dial(transfer, routing, backup));
+        }
+        if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
+            transfer.routes.askAt(nowNanos);
+        }
+    }
+
+    private static void dial(TransferRecord transfer, Routing routing, NodeId node) {
+        routing.peer(node)
+                .filter(peer -> node.isDialable())
+                .ifPresent(peer -> transfer.plannedParents.put(node, peer.dataAddress()));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** Orders the members of a roster by their position in the group's tree. */
+final class RosterOrder {
+    private RosterOrder() {}
+
+    /** Returns all members, each subtree together. A member whose parent is not in the roster begins a subtree of its own. */
+    static List<RosterMember> depthFirst(SortedMap<NodeId, RosterMember> roster) {
+        Map<NodeId, List<RosterMember>> children = new LinkedHashMap<>();
+        List<RosterMember> tops = new ArrayList<>();
+        for (RosterMember member : roster.values()) {
+            member.parent()
+                    .filter(parent -> roster.containsKey(parent))
+                    .map(parent -> children.computeIfAbsent(parent, absent -> new ArrayList<>()))
+                    .orElse(tops)
+                    .add(member);
+        }
+        // Reports of different times can form a cycle, which no top leads to.
+        tops.addAll(roster.values());
+        Map<NodeId, RosterMember> visited = new LinkedHashMap<>();
+        ArrayDeque<RosterMember> open = new ArrayDeque<>(tops);
+        while (!open.isEmpty()) {
+            RosterMember member = open.removeFirst();
+            if (visited.putIfAbsent(member.id(), member) == null) {
+                children.getOrDefault(member.id(), List.of()).forEach(open::addFirst);
+            }
+        }
+        return List.copyOf(visited.values());
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * One member's part of a plan. Its size does not depend on the size of the group.
+ *
+ * @param recipient false for the source and for an extra relay
+ * @param candidates for each stripe the parent, followed by its backups
+ * @param children those of its children that matter to it: the ones that are also candidates or in other sites, and all at a source that only dials out
+ */
+public record Route(NodeId node, boolean seated, boolean recipient, List<List<Peer>> candidates, List<Peer> children)
+        implements Routing {
+    /** A member that has lost them all asks the root for another route. */
+    public static final int CANDIDATES_MAX = 3;
+
+    public static final int CHILDREN_MAX = 64;
+
+    public Route {
+        candidates = List.copyOf(candidates);
+        children = List.copyOf(children);
+    }
+
+    /**
+     * Extracts a member's route.
+     *
+     * @param gone members of the plan that are known to have gone
+     */
+    public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
+        NodeId node = member.id();
+        Routing whole = Routing.of(plan, node, member.site());
+        Optional<Integer> seat = plan.seatOf(node);
+        List<List<Peer>> candidates = new ArrayList<>();
+        Set<NodeId> named = new LinkedHashSet<>();
+        for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
+            List<NodeId> found = new ArrayList<>();
+            Predicate<NodeId> lost = peer -> found.contains(peer) || gone.test(peer);
+            for (int i = 0; i < CANDIDATES_MAX && found.size() == i; i++) {
+                Optional<NodeId> next = seat.isPresent()
+                        ? plan.upstream(seat.get(), stripe, lost)
+                        : plan.substitutes().forNewcomer(node, member.site(), stripe, lost);
+                next.ifPresent(found::add);
+            }
+            named.addAll(found);
+            candidates.add(
+                    found.stream().map(peer -> whole.peer(peer).orElseThrow()).toList());
+        }
+        List<Peer> children = seat.map(plan.substitutes()::childrenOf).orElse(List.of()).stream()
+                .map(plan.seats()::get)
+                .filter(child -> child.node().isDialable())
+                .filter(child -> !node.isDialable()
+                        || named.contains(child.node())
+                        || !child.site().orElse(Site.NONE).equals(member.site()))
+                .limit(CHILDREN_MAX)
+                .map(child -> new Peer(child.node(), child.dataAddress(), child.site()))
+                .toList();
+        return new Route(node, seat.isPresent(), recipient, candidates, children);
+    }
+
+    @Override
+    public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {
+        return candidates.stream()
+                .map(ofStripe -> ofStripe.stream()
+                        .map(Peer::node)
+                        .filter(peer -> !lost.contains(peer))
+                        .findFirst())
+                .toList();
+    }
+
+    @Override
+    public boolean isChild(NodeId peer) {
+        return children.stream().anyMatch(child -> child.node().equals(peer));
+    }
+
+    /** The root plans anew when one of them is lost. */
+    @Override
+    public List<NodeId> childrenToDial(Set<NodeId> lost) {
+        return children.stream().map(Peer::node).toList();
+    }
+
+    @Override
+    public Optional<Peer> peer(NodeId other) {
+        return peers().filter(peer -> peer.node().equals(other)).findFirst();
+    }
+
+    /** All members that the route names, some repeatedly. */
+    public Stream<Peer> peers() {
+        return Stream.concat(candidates.stream().flatMap(List::stream), children.stream());
+    }
+}

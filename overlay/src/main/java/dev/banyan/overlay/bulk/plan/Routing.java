@@ -1,0 +1,69 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a plan means for one member: from a whole {@link StripePlan}, or from the member's {@link Route} alone. */
+public interface Routing {
+    /**
+     * Another member of the plan.
+     *
+     * @param dataAddress {@code host:port} where it accepts links
+     * @param site absent if the plan knows no sites
+     */
+    record Peer(NodeId node, String dataAddress, Optional<Site> site) {}
+
+    /** Whether the member has a seat. A newcomer has none. */
+    boolean seated();
+
+    /** For each stripe who is to push it while the given members cannot be reached; empty where nobody is left. */
+    List<Optional<NodeId>> upstreams(Set<NodeId> lost);
+
+    /** Whether the peer, which is one of the member's possible upstreams, takes a stripe from the member. */
+    boolean isChild(NodeId peer);
+
+    /** The members that a source which only dials out must dial. */
+    List<NodeId> childrenToDial(Set<NodeId> lost);
+
+    /** Empty if this part of the plan does not name the member. */
+    Optional<Peer> peer(NodeId node);
+
+    /** Returns the view of a member that has the whole plan. */
+    static Routing of(StripePlan plan, NodeId self, Site site) {
+        Optional<Integer> seat = plan.seatOf(self);
+        return new Routing() {
+            @Override
+            public boolean seated() {
+                return seat.isPresent();
+            }
+
+            @Override
+            public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {
+                return seat.map(own -> plan.parentsOf(own, lost)).orElseGet(() -> plan.parentsOf(self, site, lost));
+            }
+
+            @Override
+            public boolean isChild(NodeId peer) {
+                return seat.flatMap(own -> plan.seatOf(peer).filter(other -> plan.isParent(own, other)))
+                        .isPresent();
+            }
+
+            @Override
+            public List<NodeId> childrenToDial(Set<NodeId> lost) {
+                return plan.childrenOf(self, lost).stream()
+                        .map(StripePlan.Seat::node)
+                        .toList();
+            }
+
+            @Override
+            public Optional<Peer> peer(NodeId node) {
+                return plan.seatOf(node)
+                        .map(plan.seats()::get)
+                        .map(other -> new Peer(node, other.dataAddress(), other.site()));
+            }
+        };
+    }
+}

@@ -1,0 +1,238 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.overlay.bulk.plan.StripePlan.Seat;
+import dev.banyan.overlay.bulk.plan.StripeTrees.Role;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans a transfer site by site, so that each stripe enters each region and each site once. Regions, sites and the blocks of a large site are nested
+ * units. {@link StripeTrees} connect the parts of each unit, and the members of each block. Takes time in proportion to the members.
+ */
+final class SitePlanner {
+    /** Members that are near each other in the group's tree form blocks of this size, which keeps most links short in a large site. */
+    private static final int BLOCK_MEMBERS = 1000;
+
+    /** A region, a site or a block. It lasts as long as it has members, and so do its trees. */
+    private final class Unit {
+        final String path;
+        final Map<String, Unit> parts = new LinkedHashMap<>();
+        final Map<NodeId, Role> members = new LinkedHashMap<>();
+        final StripeTrees<String> partTrees = new StripeTrees<>(stripes);
+        final StripeTrees<NodeId> memberTrees = new StripeTrees<>(stripes);
+
+        Unit(String path) {
+            this.path = path;
+        }
+
+        Unit part(String name) {
+            return parts.computeIfAbsent(path + "/" + name, Unit::new);
+        }
+
+        Unit partAt(String partPath) {
+            return Objects.requireNonNull(parts.get(partPath));
+        }
+
+        void clear() {
+            members.clear();
+            parts.values().forEach(Unit::clear);
+        }
+
+        /** Removes the empty parts, and returns whether this unit is empty. */
+        boolean prune() {
+            parts.values().removeIf(Unit::prune);
+            return parts.isEmpty() && members.isEmpty();
+        }
+
+        /** The best role of its members. A holder spares only its own site a copy, so outside that it is an ordinary relay. */
+        Role role() {
+            return Stream.concat(
+                            members.values().stream(), parts.values().stream().map(Unit::role))
+                    .min(Comparator.naturalOrder())
+                    .map(best -> best == Role.HOLDER ? Role.RELAY : best)
+                    .orElseThrow();
+        }
+
+        void plan(List<List<String>> exported) {
+            if (parts.isEmpty()) {
+                memberTrees.update(members, exported);
+                return;
+            }
+            Map<String, Role> roles = new LinkedHashMap<>();
+            Map<String, List<List<String>>> exports = new LinkedHashMap<>();
+            parts.forEach((key, part) -> {
+                roles.put(key, part.role());
+                exports.put(key, noExports());
+            });
+            partTrees.update(roles, exported);
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                for (String target : exported.get(stripe)) {
+                    Objects.requireNonNull(exports.get(partTrees.exporter(target, stripe)))
+                            .get(stripe)
+                            .add(target);
+                }
+                for (String part : parts.keySet()) {
+                    String parent = partTrees.parent(part, stripe);
+                    if (parent != null) {
+                        Objects.requireNonNull(exports.get(parent)).get(stripe).add(part);
+                    }
+                }
+            }
+            exports.forEach((key, targets) -> partAt(key).plan(targets));
+        }
+
+        NodeId exporter(String target, int stripe) {
+            return parts.isEmpty()
+                    ? memberTrees.exporter(target, stripe)
+                    : partAt(partTrees.exporter(target, stripe)).exporter(target, stripe);
+        }
+
+        /** Appends each member's parent in the stripe to its list. {@code upstream} sends the stripe to this unit; null for the source's. */
+        void collect(int stripe, @Nullable NodeId upstream, Map<NodeId, List<@Nullable NodeId>> parents) {
+            for (NodeId member : memberTrees.keys()) {
+                NodeId parent = memberTrees.parent(member, stripe);
+                parents.computeIfAbsent(member, absent -> new ArrayList<>()).add(parent == null ? upstream : parent);
+            }
+            parts.forEach((key, part) -> {
+                String parent = partTrees.parent(key, stripe);
+                part.collect(stripe, parent == null ? upstream : partAt(parent).exporter(key, stripe), parents);
+            });
+        }
+    }
+
+    private final NodeId source;
+    private final int stripes;
+    private final Unit all;
+
+    /** Members keep their blocks from plan to plan. */
+    private final Map<NodeId, Integer> blocks = new LinkedHashMap<>();
+
+    SitePlanner(NodeId source, int stripes) {
+        this.source = source;
+        this.stripes = stripes;
+        this.all = new Unit("");
+    }
+
+    /**
+     * Returns the seats, with the members of each site together.
+     *
+     * @param weak members that relay only if nobody else in their block can
+     */
+    List<Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        all.clear();
+        blocks.keySet().retainAll(roster.keySet());
+        bySite(roster).forEach((site, members) -> addSite(site, members, weak));
+        all.prune();
+        all.plan(noExports());
+        Map<NodeId, List<@Nullable NodeId>> parents = new LinkedHashMap<>();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            all.collect(stripe, null, parents);
+        }
+        Map<NodeId, Integer> places = new LinkedHashMap<>();
+        parents.keySet().forEach(node -> places.put(node, places.size()));
+        List<Seat> seats = new ArrayList<>();
+        parents.forEach((node, ofStripes) -> {
+            Member member = Objects.requireNonNull(roster.get(node)).member();
+            List<Integer> indices = new ArrayList<>();
+            for (NodeId parent : ofStripes) {
+                boolean connects = parent != null && (parent.isDialable() || node.isDialable());
+                indices.add(connects ? places.getOrDefault(parent, StripePlan.NO_PARENT) : StripePlan.NO_PARENT);
+            }
+            seats.add(new Seat(node, member.dataAddress(), indices, Optional.of(member.siteOrNone())));
+        });
+        return seats;
+    }
+
+    private List<List<String>> noExports() {
+        return Stream.<List<String>>generate(ArrayList::new).limit(stripes).toList();
+    }
+
+    private boolean canSend(RosterMember member) {
+        return member.id().equals(source)
+                ? source.isDialable()
+                : member.member().slots() > 0;
+    }
+
+    /** The members of a site in which nobody can send are planned with the nearest site in which somebody can. */
+    private SortedMap<Site, List<RosterMember>> bySite(SortedMap<NodeId, RosterMember> roster) {
+        Site home = Objects.requireNonNull(roster.get(source)).site();
+        SortedSet<Site> able = new TreeSet<>();
+        roster.values().stream().filter(this::canSend).forEach(member -> able.add(member.site()));
+        Map<Site, Site> hosts = new TreeMap<>();
+        SortedMap<Site, List<RosterMember>> sites = new TreeMap<>();
+        for (RosterMember member : RosterOrder.depthFirst(roster)) {
+            Site host = member.id().equals(source)
+                    ? home
+                    : hosts.computeIfAbsent(
+                            member.site(),
+                            site -> able.stream()
+                                    .min(Comparator.comparingInt(site::distanceTo)
+                                            .thenComparingInt(home::distanceTo))
+                                    .orElse(home));
+            sites.computeIfAbsent(host, absent -> new ArrayList<>()).add(member);
+        }
+        return sites;
+    }
+
+    private void addSite(Site site, List<RosterMember> members, Set<NodeId> weak) {
+        Unit unit = all;
+        for (String level : site.path().split("/", -1)) {
+            unit = unit.part(level);
+        }
+        // No level is empty, so this keeps the blocks of "eu" together, and apart from the sites below it.
+        Unit own = unit.part("");
+        assignBlocks(members);
+        for (RosterMember member : members) {
+            own.part(String.valueOf(blocks.get(member.id()))).members.put(member.id(), roleOf(member, weak));
+        }
+    }
+
+    /** A new member joins the block of its predecessor. Every block has a member that can send. */
+    private void assignBlocks(List<RosterMember> members) {
+        NavigableMap<Integer, Integer> sizes = new TreeMap<>();
+        for (RosterMember member : members) {
+            Integer block = blocks.get(member.id());
+            if (block != null && canSend(member)) {
+                sizes.merge(block, 1, Integer::sum);
+            }
+        }
+        int current = sizes.isEmpty() ? 0 : sizes.firstKey();
+        for (RosterMember member : members) {
+            Integer block = blocks.get(member.id());
+            if (block != null && sizes.containsKey(block)) {
+                current = block;
+            } else if (canSend(member)) {
+                current = sizes.getOrDefault(current, 0) < BLOCK_MEMBERS ? current : sizes.lastKey() + 1;
+                sizes.merge(current, 1, Integer::sum);
+            }
+            blocks.put(member.id(), current);
+        }
+    }
+
+    private Role roleOf(RosterMember member, Set<NodeId> weak) {
+        if (member.id().equals(source)) {
+            return Role.SOURCE;
+        } else if (!canSend(member)) {
+            return member.id().isDialable() ? Role.LEAF : Role.OUTBOUND;
+        } else if (member.holdsContent()) {
+            return Role.HOLDER;
+        }
+        return weak.contains(member.id()) ? Role.WEAK : Role.RELAY;
+    }
+}

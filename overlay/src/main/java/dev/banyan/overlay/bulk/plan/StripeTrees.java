@@ -1,0 +1,367 @@
+package dev.banyan.overlay.bulk.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One tree for each stripe over the same vertices, which are the members of a block or the parts of a region. A stripe enters at one vertex, and may
+ * leave again through exports. Each relay has a home stripe in which it takes children, so that it sends about as much as it receives.
+ *
+ * <p>An update keeps the entries and edges that are still valid, and takes time in proportion to the vertices. Not thread-safe.
+ *
+ * @param <T> identifies a vertex
+ */
+final class StripeTrees<T> {
+    /** What a vertex can do. */
+    enum Role {
+        /** It has all stripes, and sends each once unless nobody else can. */
+        SOURCE,
+        /** A relay that has the content already. */
+        HOLDER,
+        RELAY,
+        /** It relays only if there is no relay. */
+        WEAK,
+        LEAF,
+        /** A leaf that only dials out. */
+        OUTBOUND
+    }
+
+    /** With fewer stripes than this, relays still take this many children; chains would be too deep. */
+    private static final int CHILDREN_MIN = 4;
+
+    private static final int NO_HOME = -1;
+
+    private final class Vertex {
+        /** Null for an export. */
+        final @Nullable T key;
+
+        final List<@Nullable Vertex> parents = new ArrayList<>(Collections.nCopies(stripes, null));
+        Role role = Role.LEAF;
+        boolean present;
+        boolean relays;
+        int home = NO_HOME;
+
+        /** Its children in all stripes together. */
+        int load;
+
+        /** The rest is about the stripe at hand. */
+        int room;
+
+        final List<Vertex> keptChildren = new ArrayList<>(0);
+
+        Vertex(@Nullable T key) {
+            this.key = key;
+        }
+    }
+
+    private record Candidate<V>(V vertex, int load, int order) {}
+
+    private final int stripes;
+    private final int childrenMax;
+
+    /** In order of seniority: those that came first have most of the content. */
+    private final Map<T, Vertex> vertices = new LinkedHashMap<>();
+
+    private final Map<String, Vertex> exports = new LinkedHashMap<>();
+    private final List<@Nullable Vertex> entries;
+
+    StripeTrees(int stripes) {
+        this.stripes = stripes;
+        this.childrenMax = Math.max(CHILDREN_MIN, stripes);
+        this.entries = new ArrayList<>(Collections.nCopies(stripes, null));
+    }
+
+    /**
+     * Plans for the current vertices.
+     *
+     * @param roles at least one is a source or can relay
+     * @param exported for each stripe, the targets outside that take it from one of the vertices
+     */
+    void update(Map<T, Role> roles, List<List<String>> exported) {
+        admit(roles);
+        assignHomes();
+        chooseEntries();
+        Set<String> targets = new LinkedHashSet<>();
+        exported.forEach(targets::addAll);
+        exports.keySet().retainAll(targets);
+        List<List<Vertex>> attached = new ArrayList<>();
+        List<List<Vertex>> left = new ArrayList<>();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            List<Vertex> leaving = exported.get(stripe).stream()
+                    .map(target -> exports.computeIfAbsent(target, absent -> new Vertex(null)))
+                    .toList();
+            attached.add(new ArrayList<>());
+            left.add(grow(stripe, leaving, attached.get(stripe)));
+        }
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            overflow(stripe, left.get(stripe), attached.get(stripe));
+        }
+        serveOutbound();
+    }
+
+    T entry(int stripe) {
+        return keyOf(entries.get(stripe));
+    }
+
+    /** Null for the entry. */
+    @Nullable
+    T parent(T vertex, int stripe) {
+        Vertex parent = Objects.requireNonNull(vertices.get(vertex)).parents.get(stripe);
+        return parent == null ? null : parent.key;
+    }
+
+    /** The vertex that sends a stripe to a target of the last update. */
+    T exporter(String target, int stripe) {
+        return keyOf(Objects.requireNonNull(exports.get(target)).parents.get(stripe));
+    }
+
+    /** The vertices in order of seniority. */
+    Set<T> keys() {
+        return vertices.keySet();
+    }
+
+    private T keyOf(@Nullable Vertex vertex) {
+        return Objects.requireNonNull(Objects.requireNonNull(vertex).key);
+    }
+
+    private void admit(Map<T, Role> roles) {
+        vertices.forEach((key, vertex) -> vertex.present = roles.containsKey(key));
+        vertices.values().removeIf(vertex -> !vertex.present);
+        boolean hasStrong = roles.containsValue(Role.RELAY) || roles.containsValue(Role.HOLDER);
+        roles.forEach((key, role) -> {
+            Vertex vertex = vertices.computeIfAbsent(key, Vertex::new);
+            vertex.present = true;
+            vertex.role = role;
+            vertex.relays = role == Role.RELAY || role == Role.HOLDER || (role == Role.WEAK && !hasStrong);
+            vertex.home = vertex.relays ? vertex.home : NO_HOME;
+            vertex.load = 0;
+        });
+    }
+
+    private void assignHomes() {
+        int[] counts = new int[stripes];
+        vertices.values().stream().filter(vertex -> vertex.home != NO_HOME).forEach(vertex -> counts[vertex.home]++);
+        for (Vertex vertex : vertices.values()) {
+            if (vertex.relays && vertex.home == NO_HOME) {
+                vertex.home = indexOfLeast(counts);
+                counts[vertex.home]++;
+            }
+        }
+        // The youngest relays of a stripe have the fewest children to lose.
+        List<Vertex> youngestFirst = new ArrayList<>(vertices.values());
+        Collections.reverse(youngestFirst);
+        for (Vertex vertex : youngestFirst) {
+            int poorest = indexOfLeast(counts);
+            if (vertex.relays && counts[vertex.home] > counts[poorest] + 1) {
+                counts[vertex.home]--;
+                vertex.home = poorest;
+                counts[poorest]++;
+            }
+        }
+    }
+
+    private static int indexOfLeast(int[] counts) {
+        int least = 0;
+        for (int i = 1; i < counts.length; i++) {
+            least = counts[i] < counts[least] ? i : least;
+        }
+        return least;
+    }
+
+    /** An entry stays while it can: another one would receive again what the first has received already. */
+    private void chooseEntries() {
+        List<Vertex> relays =
+                vertices.values().stream().filter(vertex -> vertex.relays).toList();
+        Optional<Vertex> source = vertices.values().stream()
+                .filter(vertex -> vertex.role == Role.SOURCE)
+                .findFirst();
+        Optional<Vertex> holder =
+                relays.stream().filter(vertex -> vertex.role == Role.HOLDER).findFirst();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            int current = stripe;
+            entries.set(
+                    stripe,
+                    source.or(() -> holder)
+                            .or(() -> Optional.ofNullable(entries.get(current))
+                                    .filter(entry -> entry.present && entry.relays))
+                            .or(() -> relays.stream()
+                                    .filter(relay -> relay.home == current)
+                                    .findFirst())
+                            .orElseGet(() -> relays.get(current % relays.size())));
+        }
+    }
+
+    /**
+     * Attaches vertices below the entry and the relays whose home the stripe is.
+     *
+     * @param attached receives the attached vertices
+     * @return those for which there was no room
+     */
+    private List<Vertex> grow(int stripe, List<Vertex> leaving, List<Vertex> attached) {
+        Vertex entry = Objects.requireNonNull(entries.get(stripe));
+        entry.parents.set(stripe, null);
+        vertices.values().forEach(vertex -> {
+            vertex.room = vertex.home == stripe ? childrenMax : 0;
+            vertex.keptChildren.clear();
+        });
+        entry.room = Math.max(1, entry.room);
+        List<Vertex> others = vertices.values().stream()
+                .filter(vertex -> !vertex.equals(entry) && vertex.role != Role.OUTBOUND)
+                .toList();
+        List<Vertex> relays = others.stream().filter(vertex -> vertex.relays).toList();
+        if (entry.home != stripe && !relays.isEmpty() && relays.stream().noneMatch(relay -> relay.home == stripe)) {
+            // The entry's only slot must not go to a vertex that passes nothing on.
+            relays.get(stripe % relays.size()).room = 1;
+        }
+        List<Vertex> withRoom =
+                others.stream().filter(vertex -> vertex.room > 0).toList();
+        // Those with spare capacity come first, so that they can serve the ones that find no room.
+        List<Vertex> leaves = others.stream()
+                .filter(vertex -> vertex.room == 0)
+                .sorted(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE))
+                .toList();
+        if (entry.home != stripe && !withRoom.isEmpty()) {
+            leaving.stream()
+                    .filter(export -> entry.equals(export.parents.get(stripe)))
+                    .forEach(export -> export.parents.set(stripe, null));
+        }
+        attached.add(entry);
+        List<Vertex> left = new ArrayList<>();
+        // Relays come before the leaves, whose edges could take the room that an orphaned relay needs. Exports come
+        // between the relays, so
+        // that a stripe passes through in few hops.
+        place(stripe, alternating(withRoom, leaving), attached, left);
+        place(stripe, leaves, attached, left);
+        return left;
+    }
+
+    /** Keeps the valid edges of the vertices, and attaches the others to the first attached vertex with room. */
+    private void place(int stripe, List<Vertex> order, List<Vertex> attached, List<Vertex> left) {
+        List<Vertex> loose = new ArrayList<>();
+        for (Vertex vertex : order) {
+            Vertex parent = vertex.parents.get(stripe);
+            if (parent != null && parent.present && parent.role != Role.OUTBOUND && parent.room > 0) {
+                parent.room--;
+                parent.load++;
+                parent.keptChildren.add(vertex);
+            } else {
+                loose.add(vertex);
+            }
+        }
+        attachKept(attached, 0);
+        int next = 0;
+        for (Vertex vertex : loose) {
+            while (next < attached.size() && attached.get(next).room == 0) {
+                next++;
+            }
+            if (next == attached.size()) {
+                left.add(vertex);
+            } else {
+                attached.get(next).room--;
+                link(vertex, attached.get(next), stripe);
+                attached.add(vertex);
+                attachKept(attached, attached.size() - 1);
+            }
+        }
+    }
+
+    /** Appends the descendants by kept edges of the attached vertices from that index on. */
+    private void attachKept(List<Vertex> attached, int first) {
+        for (int i = first; i < attached.size(); i++) {
+            attached.addAll(attached.get(i).keptChildren);
+            attached.get(i).keptChildren.clear();
+        }
+    }
+
+    private void link(Vertex child, Vertex parent, int stripe) {
+        child.parents.set(stripe, parent);
+        parent.load++;
+    }
+
+    private static <E> List<E> alternating(List<E> first, List<E> second) {
+        List<E> all = new ArrayList<>();
+        for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
+            if (i < first.size()) {
+                all.add(first.get(i));
+            }
+            if (i < second.size()) {
+                all.add(second.get(i));
+            }
+        }
+        return all;
+    }
+
+    /** Attaches the vertices that found no room to the least loaded relays, whatever their home is. */
+    private void overflow(int stripe, List<Vertex> left, List<Vertex> attached) {
+        if (left.isEmpty()) {
+            return;
+        }
+        Set<Vertex> able = new LinkedHashSet<>();
+        attached.stream().filter(vertex -> vertex.relays).forEach(able::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
+
+        for (Vertex vertex : left) {
+            Vertex parent = leastLoadedOr(vertex.parents.get(stripe), able, candidates, childrenMax)
+                    .orElse(attached.get(0));
+            link(vertex, parent, stripe);
+            if (vertex.relays) {
+                able.add(vertex);
+                candidates.add(new Candidate<>(vertex, vertex.load, able.size()));
+            }
+        }
+    }
+
+    /** If there are more outbound vertices than relays, each takes all stripes from one relay, which needs a single link. */
+    private void serveOutbound() {
+        List<Vertex> outbound = vertices.values().stream()
+                .filter(vertex -> vertex.role == Role.OUTBOUND)
+                .toList();
+        Set<Vertex> able = new LinkedHashSet<>();
+        vertices.values().stream().filter(vertex -> vertex.relays).forEach(able::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
+        int whole = able.isEmpty() ? 0 : outbound.size() / able.size() * able.size();
+        int fairLoad = childrenMax + (able.isEmpty() ? 0 : stripes * outbound.size() / able.size());
+        for (int i = 0; i < outbound.size(); i++) {
+            Vertex vertex = outbound.get(i);
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                Optional<Vertex> parent = i < whole && stripe > 0
+                        ? Optional.ofNullable(vertex.parents.get(0))
+                        : leastLoadedOr(vertex.parents.get(stripe), able, candidates, fairLoad);
+                link(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
+            }
+        }
+    }
+
+    private PriorityQueue<Candidate<Vertex>> byLoad(Set<Vertex> able) {
+        PriorityQueue<Candidate<Vertex>> candidates = new PriorityQueue<>(
+                Comparator.<Candidate<Vertex>>comparingInt(Candidate::load).thenComparingInt(Candidate::order));
+        able.forEach(vertex -> candidates.add(new Candidate<>(vertex, vertex.load, candidates.size())));
+        return candidates;
+    }
+
+    /** Returns the former parent if it is able and below the fair load or as good as any, and otherwise the least loaded candidate. */
+    private Optional<Vertex> leastLoadedOr(
+            @Nullable Vertex former, Set<Vertex> able, PriorityQueue<Candidate<Vertex>> candidates, int fairLoad) {
+        while (!candidates.isEmpty()
+                && candidates.element().load() != candidates.element().vertex().load) {
+            Candidate<Vertex> outdated = candidates.remove();
+            candidates.add(new Candidate<>(outdated.vertex(), outdated.vertex().load, outdated.order()));
+        }
+        return Optional.ofNullable(candidates.peek())
+                .map(least -> former != null
+                                && able.contains(former)
+                                && (former.load < fairLoad || former.load <= least.load())
+                        ? former
+                        : least.vertex());
+    }
+}

@@ -1,0 +1,183 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.overlay.bulk.plan.StripePlan.Seat;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Finds an upstream for a member whose parent in a plan is lost, or that has no seat.
+ *
+ * <p>The orphans of a member form a line behind their grandparent, so that it sends the stripe once as before and each of them once more. The line
+ * is ordered by site, starting with that of the lost member, and then by seat; members that relay nothing in the plan, and may not want to, come
+ * last in their site. A backup always precedes its member in one order of the whole stripe, so members that know of different losses form no cycle.
+ */
+final class Substitutes {
+    private final List<Seat> seats;
+
+    /** By parent, its children in any stripe, in the order of the seats. */
+    private final Map<Integer, List<Integer>> children = new LinkedHashMap<>();
+
+    /** By site, the members that serve its newcomers while none is lost. */
+    private final Map<Site, List<NodeId>> serving = new LinkedHashMap<>();
+
+    Substitutes(List<Seat> seats) {
+        this.seats = seats;
+        for (int seat = 0; seat < seats.size(); seat++) {
+            for (int parent : seats.get(seat).parents()) {
+                List<Integer> known = parent == StripePlan.NO_PARENT
+                        ? null
+                        : children.computeIfAbsent(parent, absent -> new ArrayList<>());
+                if (known != null && (known.isEmpty() || known.get(known.size() - 1) != seat)) {
+                    known.add(seat);
+                }
+            }
+        }
+    }
+
+    /** The children of a seat in any stripe. */
+    List<Integer> childrenOf(int seat) {
+        return children.getOrDefault(seat, List.of());
+    }
+
+    private boolean relays(int seat) {
+        return children.containsKey(seat);
+    }
+
+    private Site site(int seat) {
+        return seats.get(seat).site().orElse(Site.NONE);
+    }
+
+    private NodeId node(int seat) {
+        return seats.get(seat).node();
+    }
+
+    private int parent(int seat, int stripe) {
+        return seats.get(seat).parents().get(stripe);
+    }
+
+    /** Empty if all before the seat are lost, the source as well. */
+    Optional<NodeId> backup(int seat, int stripe, Predicate<NodeId> lost) {
+        int orphan = seat;
+        // A plan from the network may have a cycle.
+        for (int level = 0; level < seats.size(); level++) {
+            int parent = parent(orphan, stripe);
+            if (parent == StripePlan.NO_PARENT || parent == seat) {
+                return Optional.empty();
+            }
+            Optional<NodeId> found =
+                    lost.test(node(parent)) ? inFront(orphan, stripe, lost) : Optional.of(node(parent));
+            if (found.isPresent()) {
+                return found;
+            }
+            orphan = parent;
+        }
+        return Optional.empty();
+    }
+
+    /** The member before the seat in the line of its siblings; empty if it is the first that can be reached. */
+    private Optional<NodeId> inFront(int seat, int stripe, Predicate<NodeId> lost) {
+        int parent = parent(seat, stripe);
+        List<Integer> relays = new ArrayList<>();
+        List<Integer> leavesInFront = new ArrayList<>();
+        List<Integer> elsewhere = new ArrayList<>();
+        for (int other : childrenOf(parent)) {
+            if (other == seat || parent(other, stripe) != parent) {
+                continue;
+            }
+            if (!site(other).equals(site(seat))) {
+                elsewhere.add(other);
+            } else if (!relays(other) && other < seat) {
+                leavesInFront.add(other);
+            } else if (relays(other) && (other < seat || !relays(seat)) && !lost.test(node(other))) {
+                relays.add(other);
+            }
+        }
+        if (!relays.isEmpty()) {
+            return Optional.of(
+                    node(relays.get(relays(seat) ? relays.size() - 1 : leavesInFront.size() % relays.size())));
+        }
+        // A second copy over an expensive link is worse than a leaf that relays.
+        boolean leafServes =
+                !relays(seat) && isEntry(parent, stripe) && site(parent).equals(site(seat));
+        return last(leafServes ? leavesInFront : List.of(), Comparator.naturalOrder(), lost)
+                .or(() -> inEarlierSite(seat, parent, elsewhere, lost));
+    }
+
+    private boolean isEntry(int seat, int stripe) {
+        int parent = parent(seat, stripe);
+        return parent != StripePlan.NO_PARENT && !site(parent).equals(site(seat));
+    }
+
+    private Optional<NodeId> inEarlierSite(int seat, int parent, List<Integer> siblings, Predicate<NodeId> lost) {
+        if (siblings.isEmpty()) {
+            return Optional.empty();
+        }
+        Comparator<Integer> bySite = Comparator.<Integer>comparingInt(
+                        other -> site(parent).distanceTo(site(other)))
+                .thenComparing(this::site);
+        List<Integer> earlier = siblings.stream()
+                .filter(other -> relays(other) && bySite.compare(other, seat) < 0)
+                .toList();
+        return last(earlier, bySite.thenComparing(Comparator.naturalOrder()), lost);
+    }
+
+    private Optional<NodeId> last(List<Integer> candidates, Comparator<Integer> order, Predicate<NodeId> lost) {
+        return candidates.stream()
+                .filter(other -> node(other).isDialable() && !lost.test(node(other)))
+                .max(order)
+                .map(this::node);
+    }
+
+    /**
+     * Returns the upstream of a member without a seat, in the nearest site that has one: a member that relays anyway, but not the source, and another
+     * for each newcomer; of a chain the last. Where nobody relays, any recipient, and the source if no recipient can be dialled.
+     *
+     * @param lost the next member takes the place of each of these, and the others stay
+     */
+    Optional<NodeId> forNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
+        int first = newcomer.name().hashCode() + stripe;
+        Optional<NodeId> usual =
+                pick(serving.computeIfAbsent(site, absent -> serving(site, node -> false)), first, lost);
+        return usual.isPresent() || seats.get(0).site().isEmpty() ? usual : pick(serving(site, lost), first, lost);
+    }
+
+    private static Optional<NodeId> pick(List<NodeId> able, int first, Predicate<NodeId> lost) {
+        return IntStream.range(0, able.size())
+                .mapToObj(next -> able.get(Math.floorMod(first + next, able.size())))
+                .filter(lost.negate())
+                .findFirst();
+    }
+
+    private List<NodeId> serving(Site site, Predicate<NodeId> lost) {
+        int[] usable = IntStream.range(0, seats.size())
+                .filter(seat -> node(seat).isDialable() && !lost.test(node(seat)))
+                .toArray();
+        int nearest = Arrays.stream(usable)
+                .map(seat -> site.distanceTo(site(seat)))
+                .min()
+                .orElse(0);
+        boolean isChain = seats.get(0).parents().size() == 1;
+        List<NodeId> receivers = new ArrayList<>();
+        List<NodeId> relays = new ArrayList<>();
+        List<NodeId> sources = new ArrayList<>();
+        for (int seat : usable) {
+            if (site.distanceTo(site(seat)) == nearest) {
+                boolean source = seats.get(seat).parents().contains(StripePlan.NO_PARENT);
+                (source ? sources : receivers).add(node(seat));
+                if (!source && relays(seat) != isChain) {
+                    relays.add(node(seat));
+                }
+            }
+        }
+        return !relays.isEmpty() ? relays : receivers.isEmpty() ? sources : receivers;
+    }
+}

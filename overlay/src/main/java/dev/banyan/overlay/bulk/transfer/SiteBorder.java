@@ -1,0 +1,106 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a planned transfer inside this node's site. A peer in another site is used only if the plan names it, and even then not for chunks that a peer
+ * in this site has. If a stripe makes no progress although such a peer has more of it, the node crosses after a timeout, so that no site starves.
+ */
+final class SiteBorder {
+    /** The timeout, in plan patiences. It outlasts the failure detection and the repair inside the site. */
+    private static final int PATIENCES = 10;
+
+    /** The same before the first chunk, when the rate of the link into the site is unknown. */
+    private static final int FIRST_CHUNK_PATIENCES = 30;
+
+    private static final int STAGGER_STEPS = 17;
+
+    /** A peer in the site replaces a working upstream in another site only if it has more chunks than this: a change costs a round trip. */
+    private static final int FEW_CHUNKS = 4;
+
+    /** A stripe that a remote peer could have advanced since a certain time, at which so many of its chunks were lacking. */
+    private record Wait(int lackingCount, long endsNanos) {}
+
+    private final TransferState state;
+    private final Map<Integer, Wait> waits = new TreeMap<>();
+
+    /** By stripe, until when peers in the site are not preferred, because one has withheld its chunks. */
+    private final Map<Integer, Long> distrustedUntil = new TreeMap<>();
+
+    SiteBorder(TransferState state) {
+        this.state = state;
+    }
+
+    /** Whether chunks of the stripe may be taken from the peer. Ask only about a peer that has some to give, because this starts the timeout. */
+    boolean allows(int stripe, BulkPeer link) {
+        if (!link.remote || !state.header.isPlanned() || link == state.upstreams[stripe] || isPlanned(stripe, link)) {
+            return true;
+        }
+        int lacking = state.chunks.lackingCountOf(stripe);
+        Wait wait = waits.get(stripe);
+        if (wait == null || wait.lackingCount() != lacking) {
+            wait = new Wait(lacking, state.nowNanos + staggered(state.patienceNanos(stripe, timeoutNanos()), link));
+            waits.put(stripe, wait);
+        }
+        return state.nowNanos >= wait.endsNanos();
+    }
+
+    /** Members of a site wait for different peers and so for different times, up to twice as long: the first one that crosses serves the others. */
+    private static long staggered(long nanos, BulkPeer link) {
+        return nanos + nanos / STAGGER_STEPS * Math.floorMod(link.peer.digest(), STAGGER_STEPS);
+    }
+
+    private boolean isPlanned(int stripe, BulkPeer link) {
+        return stripe < state.plannedParents.size()
+                && state.plannedParents.get(stripe).equals(Optional.of(link.peer));
+    }
+
+    private long timeoutNanos() {
+        return (state.chunks.hasNone() ? FIRST_CHUNK_PATIENCES : PATIENCES)
+                * state.settings.planPatience().toNanos();
+    }
+
+    /**
+     * Returns a peer in this site that has chunks of a stripe whose planned parent is remote; null if there is none worth taking.
+     *
+     * @param currentIsIdle whether the current upstream has had reason to send and has not
+     */
+    @Nullable
+    BulkPeer holder(int stripe, @Nullable BulkPeer current, boolean currentIsIdle) {
+        if (state.nowNanos < distrustedUntil.getOrDefault(stripe, Long.MIN_VALUE)) {
+            return null;
+        }
+        BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+        if (current != null && !current.remote && current.isUsable() && current.offersOf(missing) > 0) {
+            if (currentIsIdle) {
+                distrustedUntil.put(stripe, state.nowNanos + timeoutNanos());
+            }
+            return currentIsIdle ? null : current;
+        }
+        BulkPeer best = null;
+        int most = current != null && current.remote ? FEW_CHUNKS : 0;
+        for (BulkPeer link : state.links.values()) {
+            int offers =
+                    link.remote || !link.isUsable() || state.atFault.contains(link.peer) ? 0 : link.offersOf(missing);
+            if (offers > most) {
+                best = link;
+                most = offers;
+            }
+        }
+        return best;
+    }
+
+    /** When the next timeout ends, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Wait wait : waits.values()) {
+            next = wait.endsNanos() > state.nowNanos ? Math.min(next, wait.endsNanos()) : next;
+        }
+        return next;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.Site;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Derives sites from the labels that members share.
+ *
+ * @param name the name of the label that holds the site ({@code banyan.site-label}); empty if none does
+ */
+public record SiteLabel(String name) {
+    /** The reserved state table in which each member writes its labels, one per line as {@code role=web}. */
+    public static final String TABLE = "banyan.labels";
+
+    /** Reads {@code banyan}. */
+    public static SiteLabel from(Section banyan) {
+        String name = banyan.optionalText("site-label").strip();
+        if (name.contains("=") || name.contains(",")) {
+            throw banyan.bad(
+                    "site-label",
+                    "must be the name of a label, such as site or zone, was '" + name
+                            + "'; set the site itself in banyan.labels");
+        }
+        return new SiteLabel(name);
+    }
+
+    /** The site of a member with these labels. */
+    public Site of(Map<String, String> labels) {
+        return Site.labelled(labels.getOrDefault(name, ""));
+    }
+
+    /** The site according to a value of the label table; {@link Site#NONE} if it names no valid one. */
+    public Site of(Value labels) {
+        try {
+            return new String(labels.bytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name + "="))
+                    .findFirst()
+                    .map(line -> Site.labelled(line.substring(name.length() + 1)))
+                    .orElse(Site.NONE);
+        } catch (IllegalArgumentException e) {
+            return Site.NONE;
+        }
+    }
+
+    /**
+     * The site of a member according to the shared tables. A member of an earlier release has labels, but no entry in the member table.
+     *
+     * @param tables returns the member's value in a table
+     * @return empty if neither value has arrived
+     */
+    public Optional<Site> of(String member, Function<String, Optional<Value>> tables) {
+        return tables.apply(MemberEntry.TABLE)
+                .flatMap(value -> MemberEntry.decode(member, value))
+                .map(MemberEntry::site)
+                .or(() -> tables.apply(TABLE).map(this::of));
+    }
+}

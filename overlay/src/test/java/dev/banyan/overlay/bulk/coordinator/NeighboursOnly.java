@@ -1,0 +1,18 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.Optional;
+
+/** The view of a coordinator that knows only its tree neighbours. */
+public final class NeighboursOnly implements GroupView {
+    @Override
+    public Optional<NodeId> childTowards(NodeId member) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Site> siteOf(NodeId member) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,197 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.site.SiteInference;
+import dev.banyan.tree.site.SiteMessage;
+import dev.banyan.tree.site.SiteMessage.Links;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/**
+ * Supplies the round-trip times from which the root infers sites: a summary of the links in this node's subtree, and on request its times to
+ * landmarks. In a single local network, and in a group with site labels, it sends nothing.
+ */
+final class LinkSurvey {
+    private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MEASURE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** Probes are spread over this time, because a burst from all members would measure its own queues. */
+    private static final long PROBING_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /** Few landmarks are probed repeatedly: the first probe may have to open a connection, and any may wait in a queue. */
+    private static final int PROBES_WANTED = 9;
+
+    /** A subtree with more long links than this, plus one for every {@link #MEMBERS_PER_LONG_LINK} members, has no clear sites. */
+    private static final int LONG_LINKS_ALLOWED = 24;
+
+    private static final int MEMBERS_PER_LONG_LINK = 4;
+
+    /** A smaller change of a round trip is not reported. */
+    private static final double CHANGE_FACTOR = 1.5;
+
+    private record Probe(NodeId landmark, long sentNanos) {}
+
+    private final AttachParts parts;
+    private final AttachContext context;
+    private final Deque<NodeId> unprobed = new ArrayDeque<>();
+    private final Map<Long, Probe> awaited = new LinkedHashMap<>();
+    private final Map<NodeId, Long> leastNanos = new LinkedHashMap<>();
+    private long probeIntervalNanos;
+    private long nextProbeNanos = Long.MAX_VALUE;
+    private Links current = Links.NONE;
+    private Links told = Links.NONE;
+    private boolean stale;
+    private long revision;
+    private long nextReportNanos;
+    private long measureEndsNanos = Long.MAX_VALUE;
+
+    /** Counts down from 0, because the probes of searches count up. */
+    private long sequence;
+
+    LinkSurvey(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+    }
+
+    /** A child has come or gone, or has another round-trip time or summary. */
+    void changed() {
+        stale = true;
+    }
+
+    /** A new parent knows nothing yet. */
+    void beginAnew() {
+        told = Links.NONE;
+    }
+
+    Links links() {
+        return current;
+    }
+
+    /** Increases whenever {@link #links} changes. */
+    long revision() {
+        return revision;
+    }
+
+    void tick() {
+        // The round trips of a starved node measure its queues.
+        if (stale && !context.starved) {
+            stale = false;
+            Links next = context.site().isLabelled() ? Links.NONE : summarize();
+            if (differs(next, current)) {
+                current = next;
+                revision++;
+            }
+        }
+        NodeId parent = parts.place.parent();
+        if (parent != null && isUntold() && context.now() >= nextReportNanos) {
+            told = current;
+            nextReportNanos = context.now() + REPORT_INTERVAL_NANOS;
+            context.sendOnLink(parent, current);
+        }
+        if (context.now() >= nextProbeNanos) {
+            probeNext();
+        }
+        if (context.now() >= measureEndsNanos) {
+            finishMeasuring();
+        }
+    }
+
+    long nextWakeNanos() {
+        return Math.min(
+                Math.min(nextProbeNanos, measureEndsNanos),
+                parts.place.parent() != null && isUntold() ? nextReportNanos : Long.MAX_VALUE);
+    }
+
+    private boolean isUntold() {
+        return !current.equals(told);
+    }
+
+    private Links summarize() {
+        LongSummaryStatistics inside = new LongSummaryStatistics();
+        long betweenNanos = Long.MAX_VALUE;
+        List<NodeId> distant = new ArrayList<>();
+        for (Children.Child child : parts.children.all()) {
+            if (child.links.scattered()) {
+                return Links.SCATTERED;
+            }
+            if (child.links.insideNanos() > 0) {
+                inside.accept(child.links.insideNanos());
+            }
+            betweenNanos = Math.min(betweenNanos, child.links.betweenNanos());
+            distant.addAll(child.links.distant());
+            long rttNanos = Math.min(child.rttNanos, child.leastRttNanos);
+            if (rttNanos < SiteInference.BETWEEN_NANOS_MIN) {
+                inside.accept(rttNanos);
+            } else {
+                distant.add(child.id());
+                boolean inSameSite = context.site().inferred() && context.site().equals(child.member.siteOrNone());
+                betweenNanos = inSameSite ? betweenNanos : Math.min(betweenNanos, rttNanos);
+            }
+        }
+        // A mean, because a single busy machine must not hide the sites.
+        long insideNanos = inside.getAverage() > SiteInference.INSIDE_NANOS_MIN ? (long) inside.getAverage() : 0;
+        int most = Math.min(SiteMessage.MEMBERS_MAX, LONG_LINKS_ALLOWED + parts.roster.size() / MEMBERS_PER_LONG_LINK);
+        return distant.size() > most ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
+    }
+
+    private static boolean differs(Links one, Links other) {
+        return one.scattered() != other.scattered()
+                || !one.distant().equals(other.distant())
+                || differs(one.insideNanos(), other.insideNanos())
+                || differs(one.betweenNanos(), other.betweenNanos());
+    }
+
+    private static boolean differs(long oneNanos, long otherNanos) {
+        return Math.max(oneNanos, otherNanos)
+                > CHANGE_FACTOR * Math.max(SiteInference.INSIDE_NANOS_MIN, Math.min(oneNanos, otherNanos));
+    }
+
+    /** Begins to measure, unless a measurement is running. */
+    void measure(List<NodeId> landmarks) {
+        List<NodeId> others = landmarks.stream()
+                .filter(landmark -> landmark.isDialable() && !landmark.equals(context.id()))
+                .toList();
+        if (measureEndsNanos != Long.MAX_VALUE || context.starved || others.isEmpty()) {
+            return;
+        }
+        do {
+            unprobed.addAll(others);
+        } while (unprobed.size() + others.size() <= PROBES_WANTED);
+        probeIntervalNanos = PROBING_NANOS / unprobed.size();
+        nextProbeNanos = context.now() + context.random.nextLong(probeIntervalNanos);
+        measureEndsNanos = context.now() + MEASURE_NANOS;
+    }
+
+    private void probeNext() {
+        NodeId landmark = unprobed.remove();
+        awaited.put(--sequence, new Probe(landmark, context.now()));
+        context.send(landmark, new AttachMessage.ProbeRequest(sequence));
+        nextProbeNanos = unprobed.isEmpty() ? Long.MAX_VALUE : nextProbeNanos + probeIntervalNanos;
+    }
+
+    /** Returns whether the reply belongs to a measurement, and not to a search. */
+    boolean takes(NodeId from, AttachMessage.ProbeReply reply) {
+        Probe probe = awaited.remove(reply.sequence());
+        if (probe != null && probe.landmark().equals(from)) {
+            leastNanos.merge(from, Math.max(1, context.now() - probe.sentNanos()), Math::min);
+        }
+        return reply.sequence() < 0;
+    }
+
+    private void finishMeasuring() {
+        List<SiteMessage.Time> times = new ArrayList<>();
+        leastNanos.forEach((landmark, nanos) -> times.add(new SiteMessage.Time(landmark, nanos)));
+        unprobed.clear();
+        awaited.clear();
+        leastNanos.clear();
+        nextProbeNanos = Long.MAX_VALUE;
+        measureEndsNanos = Long.MAX_VALUE;
+        parts.sites.passUp(new SiteMessage.Measured(context.id(), times));
+    }
+}

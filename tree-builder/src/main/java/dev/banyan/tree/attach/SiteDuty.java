@@ -1,0 +1,234 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.site.MemberTree;
+import dev.banyan.tree.site.SiteAdvice;
+import dev.banyan.tree.site.SiteInference;
+import dev.banyan.tree.site.SiteMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this node's site and forwards messages about sites. On the root, it also runs the {@link SiteInference} and sends the {@link SiteAdvice}
+ * after the tree has changed.
+ */
+final class SiteDuty {
+    /** Longer than a measurement takes. */
+    private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** A round visits all members, so its interval grows by {@link #ROUND_NANOS} for this many. */
+    private static final int MEMBERS_PER_ROUND = 5000;
+
+    /** Rounds in an unchanged tree before their interval starts to double. */
+    private static final int PROMPT_ROUNDS = 8;
+
+    private static final int DOUBLINGS_MAX = 6;
+
+    private final AttachParts parts;
+    private final AttachContext context;
+    private SiteInference inference = new SiteInference();
+    private boolean inferenceDue;
+    private boolean held;
+    private boolean restartDue;
+    private long seenRevision = -1;
+    private int rounds;
+    private long nextRoundNanos = Long.MAX_VALUE;
+
+    SiteDuty(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+    }
+
+    /** The label has changed. Without one, an inferred site stays. */
+    void labelled(Site site) {
+        if (site.isLabelled() || context.site().isLabelled()) {
+            moveTo(site);
+        }
+    }
+
+    private void moveTo(Site site) {
+        if (site.equals(context.site())) {
+            return;
+        }
+        context.self = context.self.in(site);
+        context.tell(new TreeEvent.SiteChanged(site));
+        parts.children.all().forEach(child -> context.sendOnLink(child.id(), new SiteMessage.ParentSite(site)));
+        parts.linkSurvey.changed();
+        seenRevision = -1;
+        if (parts.place.isRoot()) {
+            return;
+        }
+        // A request that is under way carries the old site.
+        Optional<ParentSearch.Goal> needed = parts.search.goal().filter(ParentSearch.Goal::persistent);
+        parts.search.cancel("this node is in another site");
+        parts.place.renew();
+        needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
+    }
+
+    /** The site may have changed since the child was accepted. */
+    void greet(NodeId child) {
+        if (!context.site().isNone()) {
+            context.sendOnLink(child, new SiteMessage.ParentSite(context.site()));
+        }
+    }
+
+    /** While a transfer runs, members do not move, and round trips measure queues. */
+    void hold(boolean nowHeld) {
+        held = nowHeld;
+        // Members may have dropped the advice of earlier rounds.
+        restartDue |= !nowHeld;
+    }
+
+    void received(NodeId from, SiteMessage message) {
+        message.accept(new Reader(parts.place.hasParent(from), parts.children.get(from)));
+    }
+
+    void passUp(SiteMessage.Measured message) {
+        NodeId parent = parts.place.parent();
+        if (parts.place.isRoot()) {
+            inference.measured(message);
+        } else if (parent != null) {
+            context.sendOnLink(parent, message);
+        }
+    }
+
+    long nextWakeNanos() {
+        return parts.place.isRoot() && !held ? nextRoundNanos : Long.MAX_VALUE;
+    }
+
+    void tick() {
+        if (!parts.place.isRoot()) {
+            seenRevision = -1;
+            return;
+        }
+        long revision = parts.roster.revision() + parts.linkSurvey.revision();
+        if (revision != seenRevision) {
+            seenRevision = revision;
+            rounds = 0;
+            inferenceDue = true;
+            nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
+        }
+        if (restartDue && nextRoundNanos != Long.MAX_VALUE) {
+            rounds = 0;
+            nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
+        }
+        restartDue = false;
+        if (context.now() >= nextWakeNanos()) {
+            rounds++;
+            nextRoundNanos = runRound() ? context.now() + intervalNanos() : Long.MAX_VALUE;
+        }
+    }
+
+    private long intervalNanos() {
+        int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, rounds - PROMPT_ROUNDS));
+        return (ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_ROUND)) << doublings;
+    }
+
+    /** Returns whether another round is needed. */
+    private boolean runRound() {
+        MemberTree tree = new MemberTree(context.self);
+        parts.roster.forEach(tree::add);
+        // The round trips of a starved node measure its queues. The advice does not depend on them.
+        List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer(tree) : List.of());
+        List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
+        messages.addAll(advice);
+        Reader fromRoot = new Reader(true, null);
+        messages.forEach(message -> message.accept(fromRoot));
+        return inferenceDue || !advice.isEmpty();
+    }
+
+    private List<SiteMessage> infer(MemberTree tree) {
+        boolean possible = context.settings.infersSites()
+                && tree.members().stream()
+                        .allMatch(member ->
+                                member.site().filter(site -> !site.isLabelled()).isPresent());
+        if (!possible) {
+            inference = new SiteInference();
+            inferenceDue = false;
+            return SiteInference.withdraw(tree);
+        }
+        SiteInference.Round round = inference.round(tree, parts.linkSurvey.links());
+        inferenceDue = !round.settled();
+        return round.messages();
+    }
+
+    /** Sends each child a message for those of the members that are in its subtree, and returns whether this node is one of the members. */
+    private boolean passDown(List<NodeId> members, Function<List<NodeId>, SiteMessage> message) {
+        Map<NodeId, List<NodeId>> byChild = new LinkedHashMap<>();
+        for (NodeId member : members) {
+            NodeId child = parts.roster.via(member);
+            if (child != null && parts.children.contains(child)) {
+                byChild.computeIfAbsent(child, absent -> new ArrayList<>()).add(member);
+            }
+        }
+        byChild.forEach((child, below) -> context.sendOnLink(child, message.apply(below)));
+        return members.contains(context.id());
+    }
+
+    /** Ignores a message that comes from the wrong direction. */
+    private final class Reader implements SiteMessage.Visitor {
+        private final boolean fromAbove;
+        private final Children.@Nullable Child child;
+
+        Reader(boolean fromAbove, Children.@Nullable Child child) {
+            this.fromAbove = fromAbove;
+            this.child = child;
+        }
+
+        @Override
+        public void parentSite(SiteMessage.ParentSite message) {
+            if (fromAbove) {
+                parts.place.parentSite(message.site());
+            }
+        }
+
+        @Override
+        public void advise(SiteMessage.Advise message) {
+            if (fromAbove
+                    && passDown(List.of(message.member()), below -> message)
+                    && !message.parents().isEmpty()) {
+                parts.improvement.advise(message.parents());
+            }
+        }
+
+        @Override
+        public void assign(SiteMessage.Assign message) {
+            boolean isForThisNode =
+                    fromAbove && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
+            if (isForThisNode && !context.site().isLabelled() && !message.site().isLabelled()) {
+                moveTo(message.site());
+            }
+        }
+
+        @Override
+        public void links(SiteMessage.Links message) {
+            if (child != null) {
+                child.links = message;
+                parts.linkSurvey.changed();
+            }
+        }
+
+        @Override
+        public void measure(SiteMessage.Measure message) {
+            if (fromAbove
+                    && passDown(message.members(), below -> new SiteMessage.Measure(below, message.landmarks()))) {
+                parts.linkSurvey.measure(message.landmarks());
+            }
+        }
+
+        @Override
+        public void measured(SiteMessage.Measured message) {
+            if (child != null && child.id().equals(parts.roster.via(message.member()))) {
+                passUp(message);
+            }
+        }
+    }
+}

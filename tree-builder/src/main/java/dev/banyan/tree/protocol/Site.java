@@ -1,0 +1,98 @@
+package dev.banyan.tree.protocol;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A set of members with cheap links between them, such as a data centre or a zone.
+ *
+ * @param path the names of its levels from the outermost, separated by slashes, as in {@code eu/zone-a}; empty for {@link #NONE}. At most
+ *     {@value #PATH_CHARS_MAX} characters
+ * @param inferred whether the root derived it from round-trip times instead of a label
+ */
+public record Site(String path, boolean inferred) implements Comparable<Site> {
+    /** Members without a label form one site. */
+    public static final Site NONE = new Site("", false);
+
+    public static final int PATH_CHARS_MAX = 128;
+
+    public Site {
+        if (path.length() > PATH_CHARS_MAX || path.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    "a site must have at most " + PATH_CHARS_MAX + " characters and no control characters");
+        }
+    }
+
+    /** Returns the site that a label value names. Empty levels and spaces around a level are ignored. */
+    public static Site labelled(String value) {
+        String path = Arrays.stream(value.split("/", -1))
+                .map(String::strip)
+                .filter(level -> !level.isEmpty())
+                .collect(Collectors.joining("/"));
+        return new Site(path, false);
+    }
+
+    /** Returns an inferred site, which is named after one of its members and has a single level. */
+    public static Site around(String member) {
+        String name = "near-" + member.replaceAll("[/\\p{Cc}]", "-");
+        return new Site(name.substring(0, Math.min(name.length(), PATH_CHARS_MAX)), true);
+    }
+
+    /** Whether this is {@link #NONE}. */
+    public boolean isNone() {
+        return path.isEmpty();
+    }
+
+    /** Whether a label names this site. */
+    public boolean isLabelled() {
+        return !isNone() && !inferred;
+    }
+
+    /**
+     * Returns the keys of the nested sets of members that contain this site, innermost first: the site itself, and then each prefix of its path. The
+     * first two differ because {@code eu} and {@code eu/zone-a} are different sites in the region {@code eu}.
+     */
+    public List<String> scopes() {
+        List<String> scopes = new ArrayList<>();
+        scopes.add(path + "/");
+        for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
+            scopes.add(path.substring(0, end));
+        }
+        return scopes;
+    }
+
+    /** Returns how many of this site's {@link #scopes} do not contain the other site: 0 for the same site, and more for a more distant one. */
+    public int distanceTo(Site other) {
+        if (path.equals(other.path)) {
+            return 0;
+        }
+        int distance = 1;
+        for (int end = path.length(); end > 0 && !other.hasPrefix(path, end); end = path.lastIndexOf('/', end - 1)) {
+            distance++;
+        }
+        return distance;
+    }
+
+    private boolean hasPrefix(String of, int end) {
+        return path.regionMatches(0, of, 0, end) && (path.length() == end || path.charAt(end) == '/');
+    }
+
+    /** Orders by path, so that the sites of each region are adjacent. */
+    @Override
+    public int compareTo(Site other) {
+        int byPath = (path + "/").compareTo(other.path + "/");
+        return byPath != 0 ? byPath : Boolean.compare(inferred, other.inferred);
+    }
+
+    /** How long it is in a message, in bytes. */
+    public int wireBytes() {
+        return WireBytes.RECORD + WireBytes.of(path) + WireBytes.FLAG;
+    }
+
+    @Override
+    public String toString() {
+        return path;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.tree.site;
+
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The members that the root's roster connects to the root, at one moment. */
+public final class MemberTree {
+    private final Member root;
+    private final Map<NodeId, List<Member>> children = new LinkedHashMap<>();
+
+    public MemberTree(Member root) {
+        this.root = root;
+    }
+
+    /** Adds a member. Each is added once, in any order. */
+    public void add(Member member, NodeId parent) {
+        children.computeIfAbsent(parent, node -> new ArrayList<>()).add(member);
+    }
+
+    Member root() {
+        return root;
+    }
+
+    List<Member> childrenOf(Member member) {
+        return children.getOrDefault(member.id(), List.of());
+    }
+
+    /** All members including the root, parents before their children. */
+    public List<Member> members() {
+        List<Member> members = new ArrayList<>(List.of(root));
+        for (int i = 0; i < members.size(); i++) {
+            members.addAll(childrenOf(members.get(i)));
+        }
+        return members;
+    }
+}

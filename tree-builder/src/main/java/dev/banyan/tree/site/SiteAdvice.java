@@ -1,0 +1,138 @@
+package dev.banyan.tree.site;
+
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+
+/**
+ * Finds the moves after which the tree enters each site and each region once.
+ *
+ * <p>The tree consists of connected parts that lie in one site each. They are visited from the root, and the top member of a part is sent to an earlier
+ * part if that is in a nearer site than its parent. An earlier part is never below a later one, so the moves form no cycle in any order.
+ */
+public final class SiteAdvice {
+    /** Bounds the messages and the concurrent moves of one round. */
+    private static final int MOVES_MAX = 2048;
+
+    /** A member of a visited part that takes children. */
+    private static final class Host {
+        final NodeId node;
+        final int depth;
+        final int number;
+        int freeSlots;
+
+        Host(NodeId node, int depth, int number, int freeSlots) {
+            this.node = node;
+            this.depth = depth;
+            this.number = number;
+            this.freeSlots = freeSlots;
+        }
+    }
+
+    /** The hosts in one of the {@link Site#scopes}. */
+    private static final class Scope {
+        final List<Host> hosts = new ArrayList<>();
+        final PriorityQueue<Host> open = new PriorityQueue<>(
+                Comparator.<Host>comparingInt(host -> host.depth).thenComparingInt(host -> host.number));
+
+        int turn;
+
+        /** Takes the free slot that is nearest to the root. Without one, a member can still take the place of a child from another site. */
+        Host takeSlot() {
+            while (!open.isEmpty() && open.element().freeSlots <= 0) {
+                open.remove();
+            }
+            Host host = open.isEmpty() ? next() : open.element();
+            host.freeSlots--;
+            return host;
+        }
+
+        Host next() {
+            return hosts.get(turn++ % hosts.size());
+        }
+    }
+
+    private record Visit(Member member, Site parentSite, int depth) {}
+
+    private final MemberTree tree;
+    private final Map<String, Scope> scopes = new LinkedHashMap<>();
+    private final ArrayDeque<Visit> tops = new ArrayDeque<>();
+    private final List<Visit> outbound = new ArrayList<>();
+    private final List<SiteMessage.Advise> moves = new ArrayList<>();
+    private int hostCount;
+
+    private SiteAdvice(MemberTree tree) {
+        this.tree = tree;
+    }
+
+    /** Returns the moves; none if the tree is as it should be. Takes time in proportion to the members. */
+    public static List<SiteMessage.Advise> of(MemberTree tree) {
+        return new SiteAdvice(tree).find();
+    }
+
+    private List<SiteMessage.Advise> find() {
+        visitPart(tree.root(), 0);
+        while (!tops.isEmpty() && moves.size() < MOVES_MAX) {
+            Visit top = tops.remove();
+            Optional<Host> host = nearerScope(top).map(Scope::takeSlot);
+            host.ifPresent(found -> advise(top, found));
+            visitPart(top.member(), host.map(found -> found.depth + 1).orElse(top.depth()));
+        }
+        // These are leaves with slots of their own, so any host will do.
+        for (int i = 0; i < outbound.size() && moves.size() < MOVES_MAX; i++) {
+            Visit leaf = outbound.get(i);
+            nearerScope(leaf).ifPresent(scope -> advise(leaf, scope.next()));
+        }
+        return moves;
+    }
+
+    private void advise(Visit visit, Host host) {
+        moves.add(new SiteMessage.Advise(visit.member().id(), List.of(host.node)));
+    }
+
+    private Optional<Scope> nearerScope(Visit visit) {
+        Site site = visit.member().siteOrNone();
+        return site.scopes().stream()
+                .limit(site.distanceTo(visit.parentSite()))
+                .flatMap(key -> Optional.ofNullable(scopes.get(key)).stream())
+                .findFirst();
+    }
+
+    private void visitPart(Member top, int depth) {
+        Site site = top.siteOrNone();
+        List<String> keys = site.scopes();
+        ArrayDeque<Visit> open = new ArrayDeque<>(List.of(new Visit(top, site, depth)));
+        while (!open.isEmpty()) {
+            Visit at = open.remove();
+            int freeSlots = at.member().slots();
+            for (Member child : tree.childrenOf(at.member())) {
+                freeSlots -= child.id().isDialable() ? 1 : 0;
+                // A version without sites takes no advice and forwards none.
+                if (child.site().isPresent()) {
+                    boolean inside = site.distanceTo(child.siteOrNone()) == 0;
+                    (inside ? open : child.id().isDialable() ? tops : outbound)
+                            .add(new Visit(child, site, at.depth() + 1));
+                }
+            }
+            if (at.member().slots() > 0) {
+                addHost(new Host(at.member().id(), at.depth(), hostCount++, freeSlots), keys);
+            }
+        }
+    }
+
+    private void addHost(Host host, List<String> keys) {
+        for (String key : keys) {
+            Scope scope = scopes.computeIfAbsent(key, absent -> new Scope());
+            scope.hosts.add(host);
+            scope.open.add(host);
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package dev.banyan.tree.site;
+
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Infers sites from round-trip times, in rounds.
+ *
+ * <p>The long links cut the tree into parts. The top member of each part measures its round trips to a few landmarks, one for each site, and its part
+ * belongs to the landmark that is near. A top that is far from all landmarks becomes one. The result counts only if the sites are clearly separate,
+ * and replaces the current one only after several rounds have agreed.
+ *
+ * <p>Tree links measure their round trips accurately, so they decide whether the sites are separate. A probe passes through the actors of both nodes
+ * and can take 10 ms longer, so it only has to tell near from far.
+ */
+public final class SiteInference {
+    /** Round trips between sites exceed those inside by at least this much. */
+    public static final long BETWEEN_NANOS_MIN = 5_000_000;
+
+    /** Shorter round trips inside a site make no difference, since {@link #RATIO} times this is {@link #BETWEEN_NANOS_MIN}. */
+    public static final long INSIDE_NANOS_MIN = 500_000;
+
+    /** Round trips between sites are at least this many times those inside. */
+    private static final int RATIO = 10;
+
+    /** The same for sites that are already in use. */
+    private static final int KEEP_RATIO = 4;
+
+    /** Rounds that must agree before the first sites are assigned, and before sites in use are changed or withdrawn. */
+    private static final int ROUNDS_TO_ADOPT = 2;
+
+    private static final int ROUNDS_TO_CHANGE = 6;
+    /** New landmarks may turn out to share a site, so a round adds at most as many as there are, within these bounds. */
+    private static final int NEW_LANDMARKS_MIN = 3;
+
+    private static final int NEW_LANDMARKS_MAX = 8;
+
+    /** A probe shows a near landmark if it takes less than half as long as the shortest link between sites, and less than this. */
+    private static final long NEAR_NANOS_MAX = 25_000_000;
+
+    /** The tree of a group up to this size is so flat that all its links can be long although there are sites. */
+    private static final int FLAT_MEMBERS_MAX = 32;
+
+    /** A larger group is measured only if it has at least one short link for this many members. */
+    private static final int MEMBERS_PER_SHORT_LINK = 4;
+
+    /**
+     * What the root does after a round.
+     *
+     * @param messages assignments and measurements to send
+     * @param settled whether further rounds are pointless until the tree changes
+     */
+    public record Round(List<SiteMessage> messages, boolean settled) {}
+
+    /** The shortest time since the last result, by member and landmark. Queues only ever add to a round trip. */
+    private final Map<NodeId, Map<NodeId, Long>> times = new LinkedHashMap<>();
+
+    private final List<NodeId> landmarks = new ArrayList<>();
+    private Set<Site> proposed = new TreeSet<>();
+    private int agreeingRounds;
+    private long nearNanos = BETWEEN_NANOS_MIN;
+
+    /** Takes a response to a measurement; others are ignored. */
+    public void measured(SiteMessage.Measured response) {
+        Map<NodeId, Long> known = times.get(response.member());
+        for (SiteMessage.Time time : response.times()) {
+            if (known != null && landmarks.contains(time.to())) {
+                known.merge(time.to(), time.rttNanos(), Math::min);
+            }
+        }
+    }
+
+    /** Returns the messages that withdraw all inferred sites. */
+    public static List<SiteMessage> withdraw(MemberTree tree) {
+        return assignments(tree.members(), new LinkedHashMap<>());
+    }
+
+    /** Evaluates the measurements so far. */
+    public Round round(MemberTree tree, SiteMessage.Links links) {
+        List<Member> members = tree.members();
+        Map<NodeId, NodeId> tops = topsOfParts(tree, members, new LinkedHashSet<>(links.distant()));
+        Set<NodeId> measuring = new LinkedHashSet<>(tops.values());
+        int shortLinks = members.size() - measuring.size();
+        boolean fewShortLinks =
+                members.size() > FLAT_MEMBERS_MAX && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
+        boolean inUse = members.stream().anyMatch(member -> member.siteOrNone().inferred());
+        long leastNanos =
+                Math.max((inUse ? KEEP_RATIO : RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);
+        if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < leastNanos) {
+            return propose(members, new LinkedHashMap<>(), List.of());
+        }
+        nearNanos = Math.max(BETWEEN_NANOS_MIN, Math.min(NEAR_NANOS_MAX, links.betweenNanos() / 2));
+        landmarks.retainAll(tops.keySet());
+        measuring.addAll(landmarks);
+        times.keySet().retainAll(measuring);
+        measuring.forEach(member -> times.computeIfAbsent(member, absent -> new LinkedHashMap<>())
+                .keySet()
+                .retainAll(landmarks));
+        dropNearLandmarks();
+        boolean complete = measuring.stream().allMatch(this::hasMeasuredAll);
+        List<NodeId> unplaced = measuring.stream()
+                .filter(member -> member.isDialable()
+                        && hasMeasuredAll(member)
+                        && landmarkOf(member).isEmpty())
+                .limit(Math.min(NEW_LANDMARKS_MAX, Math.max(NEW_LANDMARKS_MIN, landmarks.size())))
+                .toList();
+        if (landmarks.size() + unplaced.size() > SiteMessage.LANDMARKS_MAX) {
+            return propose(members, new LinkedHashMap<>(), List.of());
+        }
+        landmarks.addAll(unplaced);
+        List<SiteMessage> measurements = new ArrayList<>();
+        inBatches(List.copyOf(measuring), batch -> measurements.add(new SiteMessage.Measure(batch, landmarks)));
+        if (!complete || !unplaced.isEmpty()) {
+            return new Round(measurements, false);
+        }
+        // A probe that is neither near nor far is probably a delayed one inside a site.
+        return areSeparate(Math.max(leastNanos, Math.min(links.betweenNanos() / 4 * 3, nearNanos / 2 * 3)))
+                ? propose(members, sites(members, tops), measurements)
+                : propose(members, new LinkedHashMap<>(), measurements);
+    }
+
+    /** Maps each member to the top member of its part. */
+    private static Map<NodeId, NodeId> topsOfParts(MemberTree tree, List<Member> members, Set<NodeId> distant) {
+        Map<NodeId, NodeId> tops = new LinkedHashMap<>();
+        for (Member member : members) {
+            NodeId top = tops.computeIfAbsent(member.id(), itself -> itself);
+            for (Member child : tree.childrenOf(member)) {
+                tops.put(child.id(), distant.contains(child.id()) ? child.id() : top);
+            }
+        }
+        return tops;
+    }
+
+    /** The shorter of the times in both directions; {@link Long#MAX_VALUE} if neither is known. */
+    private long nanos(NodeId one, NodeId other) {
+        return one.equals(other) ? 0 : Math.min(oneWay(one, other), oneWay(other, one));
+    }
+
+    private long oneWay(NodeId from, NodeId to) {
+        Map<NodeId, Long> known = times.get(from);
+        return known == null ? Long.MAX_VALUE : known.getOrDefault(to, Long.MAX_VALUE);
+    }
+
+    private boolean hasMeasuredAll(NodeId member) {
+        return landmarks.stream().allMatch(landmark -> nanos(member, landmark) != Long.MAX_VALUE);
+    }
+
+    private Optional<NodeId> landmarkOf(NodeId member) {
+        return landmarks.stream()
+                .filter(landmark -> nanos(member, landmark) < nearNanos)
+                .findFirst();
+    }
+
+    private void dropNearLandmarks() {
+        for (NodeId landmark : List.copyOf(landmarks)) {
+            if (!landmarkOf(landmark).equals(Optional.of(landmark))) {
+                landmarks.remove(landmark);
+            }
+        }
+    }
+
+    private boolean areSeparate(long leastNanos) {
+        return times.keySet().stream().allMatch(member -> {
+            Optional<NodeId> own = landmarkOf(member);
+            return landmarks.stream()
+                    .allMatch(other -> own.equals(Optional.of(other)) || nanos(member, other) >= leastNanos);
+        });
+    }
+
+    /** The site of each member that has one. Empty unless two sites have several members: a single slow machine makes no site. */
+    private Map<NodeId, Site> sites(List<Member> members, Map<NodeId, NodeId> tops) {
+        Map<NodeId, Optional<NodeId>> landmarkOfTop = new LinkedHashMap<>();
+        Map<NodeId, List<Member>> clusters = new LinkedHashMap<>();
+        for (Member member : members) {
+            landmarkOfTop
+                    .computeIfAbsent(tops.getOrDefault(member.id(), member.id()), this::landmarkOf)
+                    .ifPresent(landmark -> clusters.computeIfAbsent(landmark, absent -> new ArrayList<>())
+                            .add(member));
+        }
+        Map<NodeId, Site> sites = new LinkedHashMap<>();
+        if (clusters.values().stream().filter(cluster -> cluster.size() > 1).count() >= 2) {
+            Set<Site> taken = new TreeSet<>();
+            clusters.values().forEach(cluster -> {
+                Site site = name(cluster, taken);
+                taken.add(site);
+                cluster.forEach(member -> sites.put(member.id(), site));
+            });
+        }
+        return sites;
+    }
+
+    /** A cluster keeps the name that most of its members have, also under a new root. */
+    private static Site name(List<Member> cluster, Set<Site> taken) {
+        Map<Site, Integer> counts = new TreeMap<>();
+        cluster.stream()
+                .map(Member::siteOrNone)
+                .filter(site -> site.inferred() && !taken.contains(site))
+                .forEach(site -> counts.merge(site, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .or(() -> cluster.stream()
+                        .map(member -> Site.around(member.id().name()))
+                        .filter(site -> !taken.contains(site))
+                        .min(Comparator.naturalOrder()))
+                .orElseGet(() -> Site.around(Integer.toString(taken.size())));
+    }
+
+    private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measurements) {
+        Set<Site> inUse = new TreeSet<>();
+        members.stream().map(Member::siteOrNone).filter(Site::inferred).forEach(inUse::add);
+        Set<Site> wanted = new TreeSet<>(sites.values());
+        agreeingRounds = wanted.equals(proposed) ? agreeingRounds + 1 : 1;
+        proposed = wanted;
+        // A busy moment inflates the times, so a negative result is measured again too.
+        boolean unchanged = wanted.equals(inUse) && (!wanted.isEmpty() || measurements.isEmpty());
+        int rounds = inUse.isEmpty() && !wanted.isEmpty() ? ROUNDS_TO_ADOPT : ROUNDS_TO_CHANGE;
+        if (!unchanged && agreeingRounds < rounds) {
+            return new Round(measurements, false);
+        }
+        agreeingRounds = 0;
+        times.clear();
+        if (wanted.isEmpty()) {
+            landmarks.clear();
+        }
+        return new Round(assignments(members, sites), true);
+    }
+
+    private static List<SiteMessage> assignments(List<Member> members, Map<NodeId, Site> sites) {
+        Map<Site, List<NodeId>> changes = new TreeMap<>();
+        for (Member member : members) {
+            Site site = sites.getOrDefault(member.id(), Site.NONE);
+            if (!member.siteOrNone().isLabelled() && !site.equals(member.siteOrNone())) {
+                changes.computeIfAbsent(site, absent -> new ArrayList<>()).add(member.id());
+            }
+        }
+        List<SiteMessage> messages = new ArrayList<>();
+        changes.forEach((site, nodes) -> inBatches(nodes, batch -> messages.add(new SiteMessage.Assign(batch, site))));
+        return messages;
+    }
+
+    private static void inBatches(List<NodeId> nodes, Consumer<List<NodeId>> consumer) {
+        for (int first = 0; first < nodes.size(); first += SiteMessage.MEMBERS_MAX) {
+            consumer.accept(nodes.subList(first, Math.min(nodes.size(), first + SiteMessage.MEMBERS_MAX)));
+        }
+    }
+}

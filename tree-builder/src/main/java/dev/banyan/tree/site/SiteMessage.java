@@ -1,0 +1,173 @@
+package dev.banyan.tree.site;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeMessage;
+import dev.banyan.tree.protocol.WireBytes;
+import java.util.List;
+
+/** Messages about sites. They travel on tree links of version 5 or later; those for particular members are forwarded towards them. */
+public sealed interface SiteMessage extends TreeMessage {
+    /** Most members that one message names. */
+    int MEMBERS_MAX = 256;
+
+    /** Most members to which round trips are measured, and so most inferred sites. */
+    int LANDMARKS_MAX = 32;
+
+    /** Dispatches on the kind of message. */
+    void accept(Visitor visitor);
+
+    private static <T> List<T> bounded(List<T> list, int most) {
+        if (list.size() > most) {
+            throw new IllegalArgumentException(
+                    "a site message lists " + list.size() + " members; the maximum is " + most);
+        }
+        return List.copyOf(list);
+    }
+
+    /** A measured round-trip time; positive. */
+    record Time(NodeId to, long rttNanos) {
+        public Time {
+            if (rttNanos <= 0) {
+                throw new IllegalArgumentException("invalid round-trip time: " + rttNanos + " ns");
+            }
+        }
+
+        int wireBytes() {
+            return WireBytes.RECORD + to.wireBytes() + WireBytes.of(rttNanos);
+        }
+    }
+
+    /** Tells a child the sender's site. */
+    record ParentSite(Site site) implements SiteMessage {
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.ParentSite") + site.wireBytes();
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.parentSite(this);
+        }
+    }
+
+    /** The root names parents that are in a site nearer to the member than its current parent. */
+    record Advise(NodeId member, List<NodeId> parents) implements SiteMessage {
+        public Advise {
+            parents = bounded(parents, LANDMARKS_MAX);
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.Advise") + member.wireBytes() + WireBytes.of(parents);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.advise(this);
+        }
+    }
+
+    /** The root assigns an inferred site to members, or withdraws it with {@link Site#NONE}. */
+    record Assign(List<NodeId> members, Site site) implements SiteMessage {
+        public Assign {
+            members = bounded(members, MEMBERS_MAX);
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.Assign") + WireBytes.of(members) + site.wireBytes();
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.assign(this);
+        }
+    }
+
+    /**
+     * Summarizes the tree links in the sender's subtree for its parent.
+     *
+     * @param insideNanos the typical round trip of the links that are shorter than {@link SiteInference#BETWEEN_NANOS_MIN}; 0 if it is negligible
+     * @param betweenNanos the shortest round trip of the other links, except for those inside an inferred site; {@link Long#MAX_VALUE} without any
+     * @param distant the members whose link to their parent is not short
+     * @param scattered whether there are too many of those to list
+     */
+    record Links(long insideNanos, long betweenNanos, List<NodeId> distant, boolean scattered) implements SiteMessage {
+        /** A subtree whose links are all too short to matter. */
+        public static final Links NONE = new Links(0, Long.MAX_VALUE, List.of(), false);
+
+        public static final Links SCATTERED = new Links(0, Long.MAX_VALUE, List.of(), true);
+
+        public Links {
+            insideNanos = Math.max(0, Math.min(insideNanos, SiteInference.BETWEEN_NANOS_MIN));
+            betweenNanos = Math.max(SiteInference.BETWEEN_NANOS_MIN, betweenNanos);
+            distant = bounded(distant, MEMBERS_MAX);
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.Links")
+                    + WireBytes.of(insideNanos)
+                    + WireBytes.of(betweenNanos)
+                    + WireBytes.of(distant)
+                    + WireBytes.FLAG;
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.links(this);
+        }
+    }
+
+    /** The root asks members for their round-trip times to the landmarks. */
+    record Measure(List<NodeId> members, List<NodeId> landmarks) implements SiteMessage {
+        public Measure {
+            members = bounded(members, MEMBERS_MAX);
+            landmarks = bounded(landmarks, LANDMARKS_MAX);
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.Measure") + WireBytes.of(members) + WireBytes.of(landmarks);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.measure(this);
+        }
+    }
+
+    /** The response to {@link Measure}, on its way to the root. */
+    record Measured(NodeId member, List<Time> times) implements SiteMessage {
+        public Measured {
+            times = bounded(times, LANDMARKS_MAX);
+        }
+
+        @Override
+        public int wireBytes() {
+            return WireBytes.message("S.Measured") + member.wireBytes() + WireBytes.of(times, Time::wireBytes);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.measured(this);
+        }
+    }
+
+    /** One method per kind of message. */
+    interface Visitor {
+        void parentSite(ParentSite message);
+
+        void advise(Advise message);
+
+        void assign(Assign message);
+
+        void links(Links message);
+
+        void measure(Measure message);
+
+        void measured(Measured message);
+    }
+}
