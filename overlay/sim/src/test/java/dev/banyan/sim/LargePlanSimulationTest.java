@@ -50,13 +50,18 @@ class LargePlanSimulationTest {
                 }
             }
         });
+        // A member that has children while the plan is distributed also receives their routes, and may lose the
+        // children later.
+        List<SimNode> leaves = sited.group.alive().stream()
+                .filter(node -> node.attachment().children().isEmpty())
+                .toList();
         TransferId id = sited.send(5, FILE);
         TransferOutcome outcome = sited.awaitOutcome(5, id);
 
         assertThat(outcome.verifiedCount()).isEqualTo(members - 1);
         sited.assertCopies(5, FILE, 1.1, 0.02);
         assertThat(sited.sentBy(5, id)).isLessThanOrEqualTo((long) (1.1 * FILE));
-        int leafBytes = sited.group.alive().stream()
+        int leafBytes = leaves.stream()
                 .filter(node -> node.attachment().children().isEmpty())
                 .mapToInt(node -> planBytes.getOrDefault(node.id(), 0))
                 .max()

@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -150,6 +151,22 @@ class SitePlanTest {
         plan();
         add(7, "c", 4);
         assertThat(planner.isDue(roster)).isTrue();
+    }
+
+    @Test
+    void membersAreSlowOnlyInComparisonWithTheirOwnSite() {
+        IntStream.range(0, 12).forEach(i -> add(i, i < 8 ? "near" : "far", 4));
+        roster.replaceAll((id, known) -> {
+            long rate = id.equals(id(3)) || known.site().path().equals("far") ? 10_000_000 : 100_000_000;
+            return new RosterMember(
+                    known.member(),
+                    known.parent(),
+                    new AccessRate(rate, 0, false),
+                    RosterMember.NEVER_WAITED_FOR,
+                    false);
+        });
+
+        assertThat(new WeakMembers(SOURCE).choose(roster)).containsExactly(id(3));
     }
 
     @Test
