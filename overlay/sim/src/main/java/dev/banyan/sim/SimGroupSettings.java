@@ -3,7 +3,7 @@ package dev.banyan.sim;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.group.core.SiteLabel;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.link.LivenessSettings;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.state.core.StateSettings;
@@ -57,7 +57,7 @@ public record SimGroupSettings(
                 TransferSettings.from(bulk),
                 LiveSettings.from(live, attach.orphanGrace(), unsentLimitBytes(network)),
                 StateSettings.from(banyan.section("state"), STATE_MESSAGE_BYTES),
-                SiteLabel.from(banyan),
+                SiteSettings.from(banyan),
                 live.duration("leave-timeout"));
         return new SimGroupSettings(
                 fanOut,

@@ -3,7 +3,7 @@ package dev.banyan.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.group.core.SiteLabel;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
@@ -149,7 +149,8 @@ class SiteSimulationTest {
         sited.simulation.runFor(Duration.ofMillis(500));
         for (int member = 0; member < 24; member += seed % 2 == 0 ? 1 : 3) {
             String labels = sited.random.nextBoolean() ? "role=web" : "site=alone-" + member;
-            sited.group.put(member, SiteLabel.TABLE, Optional.of(new Value(labels.getBytes(StandardCharsets.UTF_8))));
+            sited.group.put(
+                    member, SiteSettings.TABLE, Optional.of(new Value(labels.getBytes(StandardCharsets.UTF_8))));
         }
         long changed = sited.simulation.nowNanos();
 
@@ -271,7 +272,7 @@ class SiteSimulationTest {
         sited.simulation.runFor(Duration.ofSeconds(30));
         assertThat(inferred(sited).keySet()).allMatch(Site::inferred);
 
-        sited.group.put(7, SiteLabel.TABLE, Optional.of(new Value("site= eu/ ".getBytes(StandardCharsets.UTF_8))));
+        sited.group.put(7, SiteSettings.TABLE, Optional.of(new Value("site= eu/ ".getBytes(StandardCharsets.UTF_8))));
         sited.simulation.runFor(Duration.ofSeconds(15));
         assertThat(inferred(sited).keySet()).containsExactly(Site.NONE, Site.labelled("eu"));
     }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
-import dev.banyan.overlay.group.core.SiteLabel;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.link.LinkSettings;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.state.core.StateSettings;
@@ -45,7 +45,7 @@ public record GroupSettings(
         TopicSettings topic,
         StateSettings state,
         SortedMap<String, String> labels,
-        SiteLabel siteLabel,
+        SiteSettings siteLabel,
         Duration leaveTimeout,
         Optional<Path> receiveDirectory,
         int eventBuffer,
@@ -86,7 +86,7 @@ public record GroupSettings(
                 TopicSettings.from(banyan.section("topic"), streams),
                 StateSettings.from(banyan.section("state"), controlBytesMax),
                 LabelText.from(banyan),
-                SiteLabel.from(banyan),
+                SiteSettings.from(banyan),
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),

@@ -4,7 +4,7 @@ import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.group.LabelText;
-import dev.banyan.overlay.group.core.SiteLabel;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.state.Tables;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** The labels of all members, such as {@code role = web}. Each member writes its own to a reserved state table. Any thread. */
 final class MemberLabels {
-    private static final String TABLE = SiteLabel.TABLE;
+    private static final String TABLE = SiteSettings.TABLE;
 
     private final StateTable<String> table;
 

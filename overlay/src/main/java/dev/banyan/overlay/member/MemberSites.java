@@ -1,7 +1,7 @@
 package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.group.core.MemberEntry;
-import dev.banyan.overlay.group.core.SiteLabel;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.state.Tables;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -14,16 +14,16 @@ final class MemberSites {
     private record Snapshot(long revision, SortedMap<String, String> sites) {}
 
     private final Tables tables;
-    private final SiteLabel label;
+    private final SiteSettings label;
     private final LongSupplier memberRevision;
     private final LongSupplier labelRevision;
     private volatile @Nullable Snapshot snapshot;
 
-    MemberSites(Tables tables, SiteLabel label) {
+    MemberSites(Tables tables, SiteSettings label) {
         this.tables = tables;
         this.label = label;
         this.memberRevision = tables.revisionOf(MemberEntry.TABLE);
-        this.labelRevision = tables.revisionOf(SiteLabel.TABLE);
+        this.labelRevision = tables.revisionOf(SiteSettings.TABLE);
     }
 
     /** By name, the site of each live member whose entries have arrived; an empty string if it has none. */
@@ -42,7 +42,7 @@ final class MemberSites {
         SortedMap<String, String> sites = new TreeMap<>();
         // A member of an earlier release has labels, but no entry in the member table.
         tables.forEach(
-                SiteLabel.TABLE,
+                SiteSettings.TABLE,
                 (entry, alive) -> entry.value()
                         .filter(value -> alive)
                         .ifPresent(value ->

@@ -3,7 +3,9 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.attach.ParentSearch.Goal;
 import dev.banyan.tree.latency.FalseAlarms;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.site.MemberTree;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +61,39 @@ final class Improvement {
     void advise(List<NodeId> parents) {
         boolean busy = held || parts.departure.isLeaving() || parts.search.isActive();
         if (!busy && parts.place.parent() != null && !parts.children.hasReservations()) {
+            if (parts.children.freeSlots() == 0 && parents.stream().allMatch(this::isKnownToBeFull)) {
+                freeOneSlot();
+            }
             advised = parents;
             long costNanos = parts.place.costNanos(parts.cost, parts.roster.size() + 1);
             parts.search.begin(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), List.of());
             advised = List.of();
+        }
+    }
+
+    private boolean isKnownToBeFull(NodeId node) {
+        CandidateTable.Known known = parts.table.get(node);
+        Position position = known == null ? null : known.position;
+        return position != null && position.freeSlots() == 0;
+    }
+
+    /** To take the place of a full parent's child, this node needs a slot for that child. So one of its own moves down, within its site. */
+    private void freeOneSlot() {
+        MemberTree tree = new MemberTree(context.self);
+        parts.roster.forEach(tree::add);
+        for (Member member : tree.members()) {
+            if (member.id().equals(context.id())
+                    || member.slots() - tree.childrenOf(member).size() < 2) {
+                continue;
+            }
+            for (Child child : parts.children.dialable()) {
+                boolean fits =
+                        child.member.site().equals(member.site()) && !child.id().equals(parts.roster.via(member.id()));
+                if (fits && !isBeingMoved(child)) {
+                    askToMove(child, member.id());
+                    return;
+                }
+            }
         }
     }
 

@@ -35,6 +35,9 @@ final class LinkSurvey {
     /** A smaller change of a round trip is not reported. */
     private static final double CHANGE_FACTOR = 1.5;
 
+    /** Spreads the digests of similar names over the whole range: 2^64 divided by the golden ratio. */
+    private static final long SCATTER = 0x9E3779B97F4A7C15L;
+
     private record Probe(NodeId landmark, long sentNanos) {}
 
     private final AttachParts parts;
@@ -164,7 +167,8 @@ final class LinkSurvey {
             unprobed.addAll(others);
         } while (unprobed.size() + others.size() <= PROBES_WANTED);
         probeIntervalNanos = PROBING_NANOS / unprobed.size();
-        nextProbeNanos = context.now() + context.random.nextLong(probeIntervalNanos);
+        // The offset is derived from the ID, so that measuring does not change the random choices that shape the tree.
+        nextProbeNanos = context.now() + Math.floorMod(context.id().digest() * SCATTER, probeIntervalNanos);
         measureEndsNanos = context.now() + MEASURE_NANOS;
     }
 

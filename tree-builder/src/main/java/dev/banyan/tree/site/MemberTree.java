@@ -25,7 +25,7 @@ public final class MemberTree {
         return root;
     }
 
-    List<Member> childrenOf(Member member) {
+    public List<Member> childrenOf(Member member) {
         return children.getOrDefault(member.id(), List.of());
     }
 

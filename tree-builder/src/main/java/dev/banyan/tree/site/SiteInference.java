@@ -50,10 +50,13 @@ public final class SiteInference {
     /** A probe shows a near landmark if it takes less than half as long as the shortest link between sites, and less than this. */
     private static final long NEAR_NANOS_MAX = 25_000_000;
 
-    /** The tree of a group up to this size is so flat that all its links can be long although there are sites. */
+    /** The tree of a group up to this size is so flat that most of its links can be long although there are sites. */
     private static final int FLAT_MEMBERS_MAX = 32;
 
-    /** A larger group is measured only if it has at least one short link for this many members. */
+    /** Such a group is measured if it has a short link and none between that and this round trip. */
+    private static final long CLEAR_GAP_NANOS = 20_000_000;
+
+    /** Any other group is measured only if it has at least one short link for this many members. */
     private static final int MEMBERS_PER_SHORT_LINK = 4;
 
     /**
@@ -93,8 +96,9 @@ public final class SiteInference {
         Map<NodeId, NodeId> tops = topsOfParts(tree, members, new LinkedHashSet<>(links.distant()));
         Set<NodeId> measuring = new LinkedHashSet<>(tops.values());
         int shortLinks = members.size() - measuring.size();
-        boolean fewShortLinks =
-                members.size() > FLAT_MEMBERS_MAX && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
+        boolean flatWithGap =
+                members.size() <= FLAT_MEMBERS_MAX && shortLinks > 0 && links.betweenNanos() >= CLEAR_GAP_NANOS;
+        boolean fewShortLinks = !flatWithGap && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
         boolean inUse = members.stream().anyMatch(member -> member.siteOrNone().inferred());
         long leastNanos =
                 Math.max((inUse ? KEEP_RATIO : RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);

@@ -70,7 +70,7 @@ public final class GroupCore {
             TransferSettings transfer,
             LiveSettings live,
             StateSettings state,
-            SiteLabel siteLabel,
+            SiteSettings siteLabel,
             Duration leaveTimeout) {}
 
     /**
@@ -447,7 +447,7 @@ public final class GroupCore {
         begin(now);
         pacing.dataSent(now);
         Optional<String> refusal = values().put(now, table, writtenMillis, value);
-        if (table.equals(SiteLabel.TABLE)) {
+        if (table.equals(SiteSettings.TABLE)) {
             tellTree(new Input.SiteLabelled(value.map(settings.siteLabel()::of).orElse(Site.NONE)));
         }
         finish();

@@ -13,12 +13,12 @@ import java.util.function.Function;
  *
  * @param name the name of the label that holds the site ({@code banyan.site-label}); empty if none does
  */
-public record SiteLabel(String name) {
+public record SiteSettings(String name) {
     /** The reserved state table in which each member writes its labels, one per line as {@code role=web}. */
     public static final String TABLE = "banyan.labels";
 
     /** Reads {@code banyan}. */
-    public static SiteLabel from(Section banyan) {
+    public static SiteSettings from(Section banyan) {
         String name = banyan.optionalText("site-label").strip();
         if (name.contains("=") || name.contains(",")) {
             throw banyan.bad(
@@ -26,7 +26,7 @@ public record SiteLabel(String name) {
                     "must be the name of a label, such as site or zone, was '" + name
                             + "'; set the site itself in banyan.labels");
         }
-        return new SiteLabel(name);
+        return new SiteSettings(name);
     }
 
     /** The site of a member with these labels. */
