@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ public record LimitsReport(
         long upBitsPerSecond,
         long downBitsPerSecond,
         long sourceBitsPerSecond,
-        @Nullable Long crossSiteBitsPerSecond) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long crossSiteBitsPerSecond) {
     public static LimitsReport of(NodeLimits limits, long crossSiteBitsPerSecond) {
         return new LimitsReport(
                 limits.upBitsPerSecond(),

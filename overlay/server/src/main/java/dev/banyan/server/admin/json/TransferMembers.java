@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record TransferMembers(
         TransferReport transfer,
         List<Member> members,
-        @Nullable CrossSite crossSite) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CrossSite crossSite) {
     public TransferMembers {
         members = List.copyOf(members);
     }

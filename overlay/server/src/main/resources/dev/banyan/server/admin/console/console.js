@@ -89,12 +89,13 @@ function open({ readOnly }) {
     const draw = () => {
         const hasSites = new Set([...group.members.values()].map((member) => member.site ?? "")).size > 1;
         const links = used?.id === transfers.selected ? used : null;
-        const showsSites = bySite ?? (hasSites || links !== null);
+        const showsSites = bySite ?? hasSites;
         at("tree").hidden = showsSites;
         at("sites").hidden = !showsSites;
         at("layout").hidden = !showsSites && !hasSites && links === null;
         say(at("layout"), showsSites ? "Show the tree" : links ? "Show the transfer's links" : "Group by site");
-        let caption = filesRun ? "Lines show the group's tree. Open a transfer to see the links that it uses." : "";
+        const hint = links ? "" : " Open a transfer to see the links that it uses.";
+        let caption = filesRun ? `Lines show the group's tree.${hint}` : "";
         if (showsSites && links) {
             const between = hasSites ? `; ${format.bytes(links.crossSite.bytes)} between sites` : "";
             const unknown = links.unreported.length ? `. No report from ${format.names(links.unreported)}` : "";

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.overlay.NodeLimits;
 import dev.banyan.server.admin.json.Health;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.WhyReport;
 import java.net.http.HttpRequest;
@@ -175,12 +175,12 @@ class AdminPathsTest {
 
     @Test
     void changesThoseLimitsOfTheNodeThatAreNamed() throws Exception {
-        assertReport(node.get("/v1/limits"), new NodeLimits(1, 2, 3));
-        assertReport(node.post("/v1/limits", "{\"up\": \"40mbit\"}"), new NodeLimits(40_000_000, 2, 3));
+        assertReport(node.get("/v1/limits"), new LimitsReport(1, 2, 3, 0L));
+        assertReport(node.post("/v1/limits", "{\"up\": \"40mbit\"}"), new LimitsReport(40_000_000, 2, 3, 0L));
         assertReport(
-                node.post("/v1/limits", "{\"down\": \"0\", \"source\": \"1.5gbit\"}"),
-                new NodeLimits(40_000_000, 0, 1_500_000_000));
-        assertReport(node.get("/v1/limits"), new NodeLimits(40_000_000, 0, 1_500_000_000));
+                node.post("/v1/limits", "{\"down\": \"0\", \"source\": \"1.5gbit\", \"crossSite\": \"5mbit\"}"),
+                new LimitsReport(40_000_000, 0, 1_500_000_000, 5_000_000L));
+        assertReport(node.get("/v1/limits"), new LimitsReport(40_000_000, 0, 1_500_000_000, 5_000_000L));
     }
 
     @Test
