@@ -11,12 +11,14 @@ import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,7 +31,7 @@ class LargePlanSimulationTest {
     }
 
     @Test
-    void aLargeGroupGetsOneCopyPerZoneSmallPlansAndSummedProgress() {
+    void aLargeGroupGetsOneCopyPerZoneSmallPlansAndSummedProgress(TestReporter reporter) {
         int members = Integer.getInteger("banyan.members", 600);
         SitedGroup sited = new SitedGroup(1, 3, 3, members).formed();
         Map<NodeId, Integer> planBytes = new TreeMap<>();
@@ -70,16 +72,18 @@ class LargePlanSimulationTest {
         sited.simulation.runFor(Duration.ofSeconds(40));
         assertThat(sums).isNotEmpty();
         assertThat(sited.awaitOutcome(5, id).summedBytes()).isEqualTo((members - 1) * FILE);
-        System.out.printf(
-                "%d members: %.3f copies from the source, at most %.3f into a zone or region, %d bytes of plan at a leaf%n",
-                members,
-                (double) sited.sentBy(5, id) / FILE,
-                (double) sited.sites.names().stream()
-                                .mapToLong(sited.sites::enteredBytes)
-                                .max()
-                                .orElseThrow()
-                        / FILE,
-                leafBytes);
+        reporter.publishEntry(
+                members + " members",
+                String.format(
+                        Locale.ROOT,
+                        "%.3f copies from the source, at most %.3f into a zone or region, %d bytes of plan at a leaf",
+                        (double) sited.sentBy(5, id) / FILE,
+                        (double) sited.sites.names().stream()
+                                        .mapToLong(sited.sites::enteredBytes)
+                                        .max()
+                                        .orElseThrow()
+                                / FILE,
+                        leafBytes));
 
         List<String> selected = sited.group.alive().stream()
                 .filter(node -> SimNames.index(node.id()) % 2 == 0)

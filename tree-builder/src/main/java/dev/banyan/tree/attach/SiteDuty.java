@@ -37,7 +37,7 @@ final class SiteDuty {
     private SiteInference inference = new SiteInference();
     private boolean inferenceDue;
     private boolean held;
-    private boolean restartDue;
+
     private long seenRevision = -1;
     private int rounds;
     private long nextRoundNanos = Long.MAX_VALUE;
@@ -83,8 +83,10 @@ final class SiteDuty {
     /** While a transfer runs, members do not move, and round trips measure queues. */
     void hold(boolean nowHeld) {
         held = nowHeld;
-        // Members may have dropped the advice of earlier rounds.
-        restartDue |= !nowHeld;
+        if (!held && parts.place.isRoot() && nextRoundNanos != Long.MAX_VALUE) {
+            // Members may have dropped the advice of earlier rounds.
+            restartRounds();
+        }
     }
 
     void received(NodeId from, SiteMessage message) {
@@ -112,19 +114,19 @@ final class SiteDuty {
         long revision = parts.roster.revision() + parts.linkSurvey.revision();
         if (revision != seenRevision) {
             seenRevision = revision;
-            rounds = 0;
             inferenceDue = true;
-            nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
+            restartRounds();
         }
-        if (restartDue && nextRoundNanos != Long.MAX_VALUE) {
-            rounds = 0;
-            nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
-        }
-        restartDue = false;
         if (context.now() >= nextWakeNanos()) {
             rounds++;
             nextRoundNanos = runRound() ? context.now() + intervalNanos() : Long.MAX_VALUE;
         }
+    }
+
+    /** Returns to the shortest interval between rounds. */
+    private void restartRounds() {
+        rounds = 0;
+        nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());
     }
 
     private long intervalNanos() {

@@ -29,7 +29,7 @@ final class CacheHolders {
         }
     }
 
-    /** The content is sought anew. */
+    /** Discards the holders, because a new lookup for the key begins. */
     void forget(String key) {
         holders.remove(key);
     }

@@ -44,7 +44,7 @@ final class KeeperChoice {
         }
     }
 
-    /** The content is sought anew. */
+    /** Discards the responses, because a new lookup for the key begins. */
     void forget(String key) {
         queries.remove(key);
     }

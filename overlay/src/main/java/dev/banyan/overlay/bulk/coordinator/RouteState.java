@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one node knows of a plan that is distributed as routes. */
+/** One node's state of a plan that is distributed as routes. */
 final class RouteState {
     private static final long RETRY_NANOS_MIN = Duration.ofMillis(500).toNanos();
     private static final long RETRY_NANOS_MAX = Duration.ofSeconds(16).toNanos();

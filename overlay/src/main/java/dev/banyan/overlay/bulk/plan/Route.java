@@ -1,7 +1,6 @@
 package dev.banyan.overlay.bulk.plan;
 
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * One member's part of a plan. Its size does not depend on the size of the group.
  *
- * @param recipient false for the source and for an extra relay
+ * @param recipient whether the member belongs to the selection; false in a transfer without one
  * @param candidates for each stripe the parent, followed by its backups
  * @param children those of its children that matter to it: the ones that are also candidates or in other sites, and all at a source that only dials out
  */
@@ -58,7 +57,7 @@ public record Route(NodeId node, boolean seated, boolean recipient, List<List<Pe
                 .filter(child -> child.node().isDialable())
                 .filter(child -> !node.isDialable()
                         || named.contains(child.node())
-                        || !child.site().orElse(Site.NONE).equals(member.site()))
+                        || !child.siteOrNone().equals(member.site()))
                 .limit(CHILDREN_MAX)
                 .map(child -> new Peer(child.node(), child.dataAddress(), child.site()))
                 .toList();
@@ -80,7 +79,7 @@ public record Route(NodeId node, boolean seated, boolean recipient, List<List<Pe
         return children.stream().anyMatch(child -> child.node().equals(peer));
     }
 
-    /** The root plans anew when one of them is lost. */
+    /** Ignores losses, because the root replans when one of these children fails. */
     @Override
     public List<NodeId> childrenToDial(Set<NodeId> lost) {
         return children.stream().map(Peer::node).toList();

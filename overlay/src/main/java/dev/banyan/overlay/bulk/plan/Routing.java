@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a plan means for one member: from a whole {@link StripePlan}, or from the member's {@link Route} alone. */
+/** One member's view of a plan: derived from a whole {@link StripePlan}, or from the member's {@link Route} alone. */
 public interface Routing {
     /**
      * Another member of the plan.

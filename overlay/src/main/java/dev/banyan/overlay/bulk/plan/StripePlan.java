@@ -88,6 +88,11 @@ public final class StripePlan {
     public record Seat(NodeId node, String dataAddress, List<Integer> parents, Optional<Site> site) {
         private static final int ADDRESS_CHARS_MAX = 255;
 
+        /** The member's site; {@link Site#NONE} if it is unknown. */
+        Site siteOrNone() {
+            return site.orElse(Site.NONE);
+        }
+
         /** In a plan without sites. */
         public Seat(NodeId node, String dataAddress, List<Integer> parents) {
             this(node, dataAddress, parents, Optional.empty());
@@ -137,7 +142,7 @@ public final class StripePlan {
         // A recipient that only dials out is nobody's parent, so it may turn to any relay.
         return own.node().isDialable()
                 ? substitutes().backup(seat, stripe, lost)
-                : substitutes().forNewcomer(own.node(), own.site().orElse(Site.NONE), stripe, lost);
+                : substitutes().forNewcomer(own.node(), own.siteOrNone(), stripe, lost);
     }
 
     Substitutes substitutes() {

@@ -173,16 +173,12 @@ public final class StripePlanner {
         Set<Site> reached = new TreeSet<>();
         planned.seats().stream()
                 .filter(seat -> seat.node().isDialable() && roster.containsKey(seat.node()))
-                .forEach(seat -> reached.add(seat.site().orElse(Site.NONE)));
+                .forEach(seat -> reached.add(seat.siteOrNone()));
         boolean hasSites =
                 roster.values().stream().anyMatch(member -> !member.site().isNone());
         return roster.values().stream()
                 .anyMatch(member -> planned.seatOf(member.id())
-                        .map(seat -> !planned.seats()
-                                .get(seat)
-                                .site()
-                                .orElse(Site.NONE)
-                                .equals(member.site()))
+                        .map(seat -> !planned.seats().get(seat).siteOrNone().equals(member.site()))
                         .orElseGet(() -> hasSites && (member.holdsContent() || !reached.contains(member.site()))));
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> identifies a vertex
  */
 final class StripeTrees<T> {
-    /** What a vertex can do. */
+    /** The role of a vertex in the stripe trees. */
     enum Role {
         /** It has all stripes, and sends each once unless nobody else can. */
         SOURCE,
@@ -107,10 +107,6 @@ final class StripeTrees<T> {
             overflow(stripe, left.get(stripe), attached.get(stripe));
         }
         serveOutbound();
-    }
-
-    T entry(int stripe) {
-        return keyOf(entries.get(stripe));
     }
 
     /** Null for the entry. */
@@ -238,8 +234,7 @@ final class StripeTrees<T> {
         attached.add(entry);
         List<Vertex> left = new ArrayList<>();
         // Relays come before the leaves, whose edges could take the room that an orphaned relay needs. Exports come
-        // between the relays, so
-        // that a stripe passes through in few hops.
+        // between the relays, so that a stripe passes through in few hops.
         place(stripe, alternating(withRoom, leaving), attached, left);
         place(stripe, leaves, attached, left);
         return left;

@@ -53,7 +53,7 @@ final class Substitutes {
     }
 
     private Site site(int seat) {
-        return seats.get(seat).site().orElse(Site.NONE);
+        return seats.get(seat).siteOrNone();
     }
 
     private NodeId node(int seat) {

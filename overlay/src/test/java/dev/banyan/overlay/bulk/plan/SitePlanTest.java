@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -211,7 +212,7 @@ class SitePlanTest {
     }
 
     @Test
-    void tenThousandMembersArePlannedAndDividedWithinASecond() {
+    void tenThousandMembersArePlannedAndDividedWithinASecond(TestReporter reporter) {
         IntStream.range(0, 10_000).forEach(i -> add(i, SITES.get((int) Math.sqrt(i % 81)), 4));
         PlanJob job = new PlanJob(planner, roster, new StripePlan.Version(1, SOURCE), Long.MAX_VALUE);
         job.divide(node -> false);
@@ -219,7 +220,7 @@ class SitePlanTest {
         job.run();
         Duration cpu = Duration.ofNanos(THREADS.getCurrentThreadCpuTime() - began);
 
-        System.out.println("the first plan for 10,000 members took " + cpu.toMillis() + " ms of CPU time");
+        reporter.publishEntry("CPU time of the first plan for 10,000 members", cpu.toMillis() + " ms");
         assertThat(cpu).isLessThan(Duration.ofSeconds(1));
         assertSound(job.plan().orElseThrow(), Set.of());
         assertThat(job.routes()).hasSize(10_000).allMatch(route -> route.peers().count() <= 16);

@@ -11,6 +11,14 @@ export function h(tag, properties = {}, ...children) {
     return element;
 }
 
+/** An SVG element with attributes and children. */
+export function svg(name, attributes, ...children) {
+    const element = document.createElementNS("http://www.w3.org/2000/svg", name);
+    for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
+    element.append(...children);
+    return element;
+}
+
 /** Sets a text only if it changes, so that what somebody has marked stays marked. */
 export function say(element, text) {
     if (element.textContent !== text) element.textContent = text;

@@ -45,6 +45,9 @@ export function count(number, one, many) {
 }
 
 /** By the clock on the wall, with the date unless it is today. */
+/** Orders names so that web-2 precedes web-10. */
+export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+
 const NAMES_MAX = 20;
 
 /** Lists the first names and counts the others, as in "a, b and 3 more". */

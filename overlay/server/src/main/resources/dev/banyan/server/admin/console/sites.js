@@ -1,8 +1,8 @@
 // Draws the members grouped by site, scaled to the window, with the links of the tree or of one transfer.
 
+import { svg } from "./dom.js";
 import * as format from "./format.js";
 
-const SVG = "http://www.w3.org/2000/svg";
 /** A larger site is drawn as one disc until it is opened. */
 const OPEN_MEMBERS_MAX = 24;
 /** An opened site with more members shows no names. */
@@ -12,15 +12,6 @@ const LINKS_MAX = 600;
 const GAP = 14;
 const TITLE = 26;
 const NAME_CHARS_MAX = 14;
-
-const order = new Intl.Collator("en", { numeric: true });
-
-function svg(name, attributes, ...children) {
-    const element = document.createElementNS(SVG, name);
-    for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
-    element.append(...children);
-    return element;
-}
 
 const shortened = (name) => (name.length > NAME_CHARS_MAX ? `${name.slice(0, 6)}…${name.slice(-7)}` : name);
 
@@ -59,7 +50,7 @@ export class SitesView {
     #draw() {
         const { clientWidth: width, clientHeight: height } = this.pane;
         if (!this.#group?.members.size || !width || !height) return;
-        const members = [...this.#group.members.values()].sort((a, b) => order.compare(a.name, b.name));
+        const members = [...this.#group.members.values()].sort((a, b) => format.compareNames(a.name, b.name));
         const links = this.#links ?? members.filter((m) => m.parent !== null).map((m) => ({ from: m.parent, to: m.name, bytes: 0 }));
         // Redrawing an unchanged picture would take the keyboard focus away.
         const content = JSON.stringify([width, height, [...this.#chosen], links, members.map((m) => [m.name, m.site, m.attached, m.lacks])]);
@@ -72,7 +63,7 @@ export class SitesView {
         const cell = grid(sites.size, width, height);
         const points = new Map();
         const [boxes, dots] = [svg("g", {}), svg("g", {})];
-        [...sites.keys()].sort(order.compare).forEach((site, i) => {
+        [...sites.keys()].sort(format.compareNames).forEach((site, i) => {
             const box = {
                 x: (i % cell.columns) * cell.width + GAP / 2,
                 y: Math.floor(i / cell.columns) * cell.height + GAP / 2,

@@ -22,7 +22,6 @@ const MEMBER_STATES = {
 };
 const OUTCOMES = { COMPLETE: "complete", PARTIAL: "partial", NOBODY: "no recipients", CANCELLED: "cancelled", FAILED: "failed" };
 
-const byName = new Intl.Collator("en", { numeric: true });
 const runs = (transfer) => transfer.outcome === null;
 const isOwn = (transfer) => transfer.receivers !== null;
 const hookFailed = ({ hook }) => hook?.state === "FAILED";
@@ -160,7 +159,7 @@ export class TransfersView {
         // A shortened list must not omit a failure in favour of a member that is still receiving.
         const failuresFirst = members.length > MEMBERS_MAX ? (a, b) => isBad(b) - isBad(a) : () => 0;
         const lacking = [...members]
-            .sort((a, b) => failuresFirst(a, b) || isFine(a) - isFine(b) || byName.compare(a.member, b.member))
+            .sort((a, b) => failuresFirst(a, b) || isFine(a) - isFine(b) || format.compareNames(a.member, b.member))
             .slice(0, MEMBERS_MAX);
         const omitted = members.length - lacking.length;
         if (omitted) element.dataset.rest = `and ${omitted} more; 'banyan transfers show --all' lists them`;

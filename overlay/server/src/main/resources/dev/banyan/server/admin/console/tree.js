@@ -1,10 +1,9 @@
 // Draws the tree. Only what is in view has elements, so that thousands of members scroll as well as ten.
 
-import { h, say } from "./dom.js";
+import { h, say, svg } from "./dom.js";
 import * as format from "./format.js";
 import { fittingDepth, NAME_MAX, place, ROW } from "./layout.js";
 
-const SVG = "http://www.w3.org/2000/svg";
 const NARROW = 640;
 const MOVE_MILLIS = 350;
 /** Squares of members without a row: three to a column. */
@@ -15,14 +14,7 @@ const SQUARES_MAX = 360;
 const MARGIN = 12;
 
 const still = matchMedia("(prefers-reduced-motion: reduce)");
-const order = new Intl.Collator("en", { numeric: true });
-const byName = (a, b) => order.compare(a.name, b.name);
-
-function svg(name, className) {
-    const element = document.createElementNS(SVG, name);
-    if (className) element.setAttribute("class", className);
-    return element;
-}
+const byName = (a, b) => format.compareNames(a.name, b.name);
 
 export class TreeView {
     #group;
@@ -43,11 +35,11 @@ export class TreeView {
         this.onSelect = onSelect;
         this.selected = null;
         this.self = null;
-        this.edges = svg("svg", "edges");
+        this.edges = svg("svg", { class: "edges" });
         this.edges.setAttribute("aria-hidden", "true");
-        this.lines = svg("path", "line");
-        this.flows = [1, 2, 3, 4].map((i) => svg("path", `flow flow-${i}`));
-        this.way = svg("path", "way");
+        this.lines = svg("path", { class: "line" });
+        this.flows = [1, 2, 3, 4].map((i) => svg("path", { class: `flow flow-${i}` }));
+        this.way = svg("path", { class: "way" });
         this.edges.append(this.lines, ...this.flows, this.way);
         this.plane = h("div", { className: "plane", role: "tree", ariaLabel: "The group's tree" });
         pane.append(this.edges, this.plane);
@@ -234,8 +226,8 @@ export class TreeView {
             h("span", { className: "dot" }),
             h("span", { className: "text" }, h("span", { className: "name" }), h("span", { className: "note" })),
         );
-        const strip = svg("svg", "strip");
-        strip.append(svg("path", "has"), svg("path", "lacks"), svg("path", "lost"));
+        const strip = svg("svg", { class: "strip" });
+        strip.append(svg("path", { class: "has" }), svg("path", { class: "lacks" }), svg("path", { class: "lost" }));
         item.append(strip);
         item.addEventListener("click", (event) => {
             const toggles = event.target.closest(".dot, .strip");
