@@ -48,6 +48,8 @@
     <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
     <!-- Error Prone's error-level checks and its most frequent warnings. All warnings triple the compile time, and run in the profile "long". -->
     <banyan.lint>-XepDisableAllWarnings -Xep:FutureReturnValueIgnored -Xep:OperatorPrecedence -Xep:MissingSummary -Xep:LongDoubleConversion -Xep:NonApiType -Xep:InvalidInlineTag -Xep:UnusedMethod -Xep:UnusedVariable</banyan.lint>
+    <!-- Only the profile "long" runs Error Prone on the tests. -->
+    <banyan.lint.tests>-proc:none</banyan.lint.tests>
     <banyan.long>false</banyan.long>
     <banyan.test.quiet>true</banyan.test.quiet>
     <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
@@ -555,12 +557,11 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <!-- Tests pass null on purpose and initialize fields late, so NullAway is off for them. -->
                   <compilerArgs combine.self="override">
                     <arg>${banyan.javac.concat}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${banyan.lint} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>${banyan.lint.tests}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -614,6 +615,8 @@
       <properties>
         <banyan.excluded.tests>none</banyan.excluded.tests>
         <banyan.lint />
+        <!-- Tests pass null on purpose and initialize fields late, so NullAway is off for them. -->
+        <banyan.lint.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</banyan.lint.tests>
         <banyan.long>true</banyan.long>
       </properties>
     </profile>

@@ -31,6 +31,13 @@
   </dependencies>
 
   <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- With all seeds, the simulations run long enough for the optimizing compiler. -->
+        <banyan.jvm.compiler />
+      </properties>
+    </profile>
     <!-- Quick builds compile no tests. -->
     <profile>
       <id>shared-tests</id>
