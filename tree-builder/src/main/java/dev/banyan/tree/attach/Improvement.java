@@ -24,7 +24,6 @@ final class Improvement {
 
     private long nextNanos = Long.MAX_VALUE;
     private @Nullable NodeId promised;
-    private List<NodeId> advised = List.of();
 
     Improvement(AttachParts parts) {
         this.parts = parts;
@@ -64,10 +63,9 @@ final class Improvement {
             if (parts.children.freeSlots() == 0 && parents.stream().allMatch(this::isKnownToBeFull)) {
                 freeOneSlot();
             }
-            advised = parents;
+
             long costNanos = parts.place.costNanos(parts.cost, parts.roster.size() + 1);
-            parts.search.begin(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), List.of());
-            advised = List.of();
+            parts.search.beginAmong(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), parents);
         }
     }
 
@@ -95,11 +93,6 @@ final class Improvement {
                 }
             }
         }
-    }
-
-    /** The only peers to probe in the search that is beginning; empty if there is no advice. */
-    List<NodeId> advised() {
-        return advised;
     }
 
     Optional<NodeId> promised() {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,6 +194,20 @@ final class ParentSearch {
 
     /** Starts a search, ending the one before it. */
     void begin(Goal newGoal, Collection<NodeId> askFirst) {
+        begin(
+                newGoal,
+                askFirst,
+                () -> newGoal.urgency() == Urgency.MOVE
+                        ? surroundings.prospects(newGoal.costBoundNanos())
+                        : surroundings.sources());
+    }
+
+    /** Starts a search that probes the given peers instead of the prospects that this node knows. */
+    void beginAmong(Goal newGoal, List<NodeId> peers) {
+        begin(newGoal, List.of(), () -> peers);
+    }
+
+    private void begin(Goal newGoal, Collection<NodeId> askFirst, Supplier<List<NodeId>> peers) {
         boolean sameNeed = isPersistent() && newGoal.persistent();
         long since = startedNanos;
         cancel("superseded by a new search");
@@ -201,10 +216,7 @@ final class ParentSearch {
         startedNanos = sameNeed ? since : context.now();
         round = 0;
         preferred.addAll(askFirst);
-        toProbe.addAll(
-                newGoal.urgency() == Urgency.MOVE
-                        ? surroundings.prospects(newGoal.costBoundNanos())
-                        : surroundings.sources());
+        toProbe.addAll(peers.get());
         phase = Phase.PROBING;
         decide();
     }

@@ -10,7 +10,9 @@ package dev.banyan.tree.protocol;
  */
 public record NodeId(String name, long incarnation, String address) implements Comparable<NodeId> {
     private static final String EDGE = "edge:";
-    private static final String OUTBOUND = "outbound";
+
+    /** The address of an edge node that only dials out. */
+    public static final String OUTBOUND = "outbound";
 
     public NodeId {
         if (name.isBlank()) {

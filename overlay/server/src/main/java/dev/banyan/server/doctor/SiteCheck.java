@@ -1,6 +1,7 @@
 package dev.banyan.server.doctor;
 
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +12,7 @@ import java.util.stream.Collectors;
 /** Finds the members for which a transfer crosses between sites more often than once. */
 public final class SiteCheck {
     private static final String CHECK = "sites";
-    private static final String OUTBOUND = "outbound";
+
     private static final int NAMES_MAX = 3;
 
     private SiteCheck() {}
@@ -37,7 +38,7 @@ public final class SiteCheck {
                                 names(inSite) + (inSite.size() == 1 ? " has" : " have")
                                         + " no site, so data reaches them as if they were one more site; set the label that banyan.site-label names"));
             } else if (inSite.size() > 1
-                    && inSite.stream().allMatch(member -> member.address().equals(OUTBOUND))) {
+                    && inSite.stream().allMatch(member -> member.address().equals(NodeId.OUTBOUND))) {
                 findings.add(
                         new Finding(
                                 CHECK,

@@ -89,7 +89,7 @@ public final class GroupCore {
     private final StateActions stateActions;
     private final Supplier<StreamHost> streamHost;
     private final TreeLinks links = new TreeLinks();
-    private MemberEntry ownEntry;
+    private final OwnEntry ownEntry;
     private final GroupView view = new View();
     private final MemberTable memberTable;
     private final Contacts contacts;
@@ -114,10 +114,6 @@ public final class GroupCore {
     private boolean root;
     private boolean movesHeld;
     private long publishedBytes;
-    private boolean registered;
-
-    /** Whether this node has an entry in the member table. */
-    private boolean listed;
 
     /**
      * A node that is not in the tree yet.
@@ -133,11 +129,7 @@ public final class GroupCore {
         this.actions = host.group();
         this.stateActions = host.state();
         this.streamHost = host.streams();
-        this.ownEntry = new MemberEntry(
-                this.self,
-                this.self.isDialable() ? self.dataAddress() : this.self.displayAddress(),
-                WireVersions.OWN.newest(),
-                self.siteOrNone());
+        this.ownEntry = new OwnEntry(self);
         this.memberTable = new MemberTable(this.self);
         this.contacts = new Contacts(this.self, attachment, memberTable);
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
@@ -259,11 +251,7 @@ public final class GroupCore {
 
     /** Writes this node's entry in the member table, which {@link #leave} removes. Further calls have no effect. */
     public void register(long now) {
-        if (!registered) {
-            registered = true;
-            listed = true;
-            put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(ownEntry.encode()));
-        }
+        ownEntry.register().ifPresent(value -> put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(value)));
     }
 
     /** The core nodes of the group as the cluster sees them now, oldest first, including this node. */
@@ -519,8 +507,7 @@ public final class GroupCore {
 
     /** Removes this node's entry from the member table while its tree links are still open. */
     void deregister() {
-        registered = true;
-        listed = false;
+        ownEntry.remove();
         tellState(core -> {
             core.put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.empty());
             core.flushNow(nowNanos);
@@ -664,10 +651,10 @@ public final class GroupCore {
     }
 
     private void siteChanged(Site site) {
-        ownEntry = ownEntry.in(site);
+        Optional<Value> entry = ownEntry.siteChanged(site);
         carryOut(directory.siteChanged(nowNanos, site));
-        if (listed) {
-            values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.of(ownEntry.encode()));
+        if (entry.isPresent()) {
+            values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), entry);
         }
     }
 

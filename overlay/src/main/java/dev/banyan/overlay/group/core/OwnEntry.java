@@ -1,0 +1,48 @@
+package dev.banyan.overlay.group.core;
+
+import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.WireVersions;
+import java.util.Optional;
+
+/** This node's entry in the member table. It is written once, rewritten when the site changes, and never again after its removal. */
+final class OwnEntry {
+    private enum State {
+        UNWRITTEN,
+        LISTED,
+        REMOVED
+    }
+
+    private MemberEntry entry;
+    private State state = State.UNWRITTEN;
+
+    OwnEntry(Member self) {
+        NodeId id = self.id();
+        this.entry = new MemberEntry(
+                id,
+                id.isDialable() ? self.dataAddress() : id.displayAddress(),
+                WireVersions.OWN.newest(),
+                self.siteOrNone());
+    }
+
+    /** Returns the value to write; empty if the entry has been written or removed before. */
+    Optional<Value> register() {
+        if (state != State.UNWRITTEN) {
+            return Optional.empty();
+        }
+        state = State.LISTED;
+        return Optional.of(entry.encode());
+    }
+
+    /** Returns the value to write; empty if the entry is not in the table. */
+    Optional<Value> siteChanged(Site site) {
+        entry = entry.in(site);
+        return state == State.LISTED ? Optional.of(entry.encode()) : Optional.empty();
+    }
+
+    void remove() {
+        state = State.REMOVED;
+    }
+}
