@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.sim.CodecSizes;
 import dev.banyan.sim.SimGroup;
 import dev.banyan.sim.SimGroupSettings;
 import dev.banyan.sim.SimSites;
@@ -74,19 +73,17 @@ public final class SiteScenario {
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), plan.fanOut());
-        this.group = new SimGroup(
-                seed, settings, sites::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+        this.group = sites.newGroup(seed, settings, UPLINK_BITS_PER_SECOND);
     }
 
     /** Runs the scenario; call once. */
     public Report run() {
         Simulation simulation = group.simulation();
-        group.labelSites(sites::siteOf);
-        group.watchTraffic(sites);
+
         long joinNanos = Duration.ofSeconds(2 + members / JOINS_PER_SECOND).toNanos();
         for (int i = 0; i < members; i++) {
             int index = i;
-            simulation.limitUplink(index, UPLINK_BITS_PER_SECOND);
+
             simulation.at(joinNanos / members * index, "join", () -> group.join(index, index == 0 ? 1 : 0));
         }
         simulation.runUntil(joinNanos);

@@ -376,19 +376,19 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean linkRefused(SimEvent.LinkRefused event) {
-            gone(event.link(), "refused: " + event.reason(), false);
+            gone(event.link(), "refused: " + event.reason(), false, true);
             return true;
         }
 
         @Override
         public Boolean linkClosed(SimEvent.LinkClosed event) {
-            gone(event.link(), event.cause(), event.processGone());
+            gone(event.link(), event.cause(), event.processGone(), false);
             return true;
         }
 
-        private void gone(long link, String cause, boolean processGone) {
+        private void gone(long link, String cause, boolean processGone, boolean refused) {
             if (!tree.closed(link, cause, processGone)) {
-                transfers.closed(link, processGone);
+                transfers.closed(link, processGone, refused);
             }
         }
 

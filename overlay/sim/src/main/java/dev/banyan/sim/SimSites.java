@@ -55,7 +55,7 @@ public final class SimSites implements SimTraffic {
     }
 
     /** The one-way delay: 0.2 ms inside a site, 0.5 ms between the zones of a region, and 20 ms between regions. */
-    public long oneWayNanos(int from, int to) {
+    private long oneWayNanos(int from, int to) {
         int one = siteOfMember[from];
         int other = siteOfMember[to];
         return one == other ? INSIDE_NANOS : one / zones == other / zones ? BETWEEN_ZONES_NANOS : BETWEEN_REGIONS_NANOS;
@@ -126,5 +126,16 @@ public final class SimSites implements SimTraffic {
                         .filter(own -> treeEntries(group).entrySet().stream()
                                 .allMatch(entry -> entry.getValue() <= (own.contains(entry.getKey()) ? 0 : 1)))
                         .isPresent();
+    }
+
+    /** Returns an empty group whose members are labelled with these sites, have their delays, and are counted here. */
+    public SimGroup newGroup(long seed, SimGroupSettings settings, long uplinkBitsPerSecond) {
+        SimGroup group = new SimGroup(
+                seed, settings, this::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+        group.watchTraffic(this);
+        group.labelSites(this::siteOf);
+        IntStream.range(0, siteOfMember.length)
+                .forEach(member -> group.simulation().limitUplink(member, uplinkBitsPerSecond));
+        return group;
     }
 }

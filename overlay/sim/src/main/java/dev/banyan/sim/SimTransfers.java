@@ -210,10 +210,11 @@ public final class SimTransfers implements SimTransfer.Listener {
         }
     }
 
-    void closed(long link, boolean processGone) {
+    /** @param refused whether the peer has answered a dial with a refusal; a peer that does not answer is lost */
+    void closed(long link, boolean processGone, boolean refused) {
         Dial dial = dials.remove(link);
         if (dial != null) {
-            TransferCoordinator.Closing closing = SimTransfer.closing(processGone);
+            TransferCoordinator.Closing closing = SimTransfer.closing(!refused);
             tell((directory, now) -> directory.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
         } else {
             owner(link).ifPresent(t -> t.closed(link, processGone));

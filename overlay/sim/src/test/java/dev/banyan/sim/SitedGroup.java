@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** A simulated group in several sites, whose member 0 is the first root. */
 final class SitedGroup {
@@ -33,12 +32,8 @@ final class SitedGroup {
         this.random = new SplittableRandom(seed);
         Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
         SimGroupSettings parsed = SimGroupSettings.from(Section.at(config, "banyan"), 4);
-        this.group = new SimGroup(
-                seed, parsed, sites::oneWayNanos, SimGroup.BuilderFactory.of(parsed.builder()), new CodecSizes());
+        this.group = sites.newGroup(seed, parsed, UPLINK);
         this.simulation = group.simulation();
-        group.watchTraffic(sites);
-        group.labelSites(sites::siteOf);
-        IntStream.range(0, members).forEach(member -> simulation.limitUplink(member, UPLINK));
     }
 
     SitedGroup(long seed, int regions, int zones, int members) {

@@ -1,16 +1,22 @@
 package dev.banyan.overlay.node;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferTraffic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,6 +107,27 @@ class SiteNodesTest {
 
         NAMES.forEach(name -> nodes.node(name).crossSiteLimit(0));
         Nodes.assertVerified(transfer, except("a1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, SIZE})
+    void recipientsWhoseNamesFitNoAnnouncementGetTheFileAndNobodyElse(int bytes) throws Exception {
+        List<String> names = new ArrayList<>(List.of("a3", "b2"));
+        IntStream.range(0, 5000).forEach(number -> names.add("absent-member-" + number));
+        Path file = nodes.file("selected-" + bytes, bytes);
+
+        TransferResult result = party.at("a2")
+                .send(file, SendOptions.defaults().withReceivers(names))
+                .completion()
+                .toCompletableFuture()
+                .get(SOON.toSeconds(), TimeUnit.SECONDS);
+
+        assertThat(result.verified()).isEqualTo(2);
+        assertThat(result.missing()).hasSize(5000);
+        party.assertReceived(file, "a3", "b2");
+        assertThat(List.of("a1", "b1", "b3"))
+                .allSatisfy(other -> assertThat(party.target(other).resolve(file.getFileName()))
+                        .doesNotExist());
     }
 
     @Test

@@ -48,6 +48,7 @@ class ConsolePageTest {
                 banyan {
                   name = a
                   light = on
+                  labels.site = eu
                   state-directory = "%s"
                   bulk.receive-directory = "%s"
                   bulk.spool.directory = "%s"
@@ -62,6 +63,7 @@ class ConsolePageTest {
         token = Files.readString(directory.resolve("state/admin.token")).strip();
         other = Overlay.start(OverlaySettings.load()
                 .withName("b")
+                .with("banyan.labels.site", "<i>us")
                 .with(
                         "banyan.bulk.receive-directory",
                         Files.createDirectory(directory.resolve("b")).toString())
@@ -101,9 +103,19 @@ class ConsolePageTest {
         return found.isEmpty() ? "" : found.get(0).getText();
     }
 
+    /** Reads in one step, because the page redraws while it runs. */
+    private static List<String> texts(String selector) {
+        Object found = browser.executeScript(
+                "return [...document.querySelectorAll(arguments[0])].map(element => element.textContent)", selector);
+        return ((List<?>) found).stream().map(Object::toString).toList();
+    }
+
     /** One after the other in one page, as an operator works: a browser takes seconds to start. */
     @Test
     void showsTheGroupSendsAFileAndTellsWhyANodeIsWhereItIs() throws Exception {
+        await().until(() -> texts(".site text").equals(List.of("<i>us · 1 member", "eu · 1 member")));
+        assertThat(texts(".wire.across title")).containsExactly("member a to member b");
+        browser.findElement(By.xpath("//button[.='Show the tree']")).click();
         await().until(() ->
                 browser.findElements(By.cssSelector(".member .name")).size() == 2);
         assertThat(browser.getCurrentUrl()).as("the code is gone").isEqualTo(admin + "/console");
