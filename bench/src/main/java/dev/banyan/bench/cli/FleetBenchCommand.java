@@ -106,7 +106,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
     @Option(
             names = "--settle",
             paramLabel = "TIME",
-            defaultValue = "60s",
+            defaultValue = "120s",
             converter = SecondsConverter.class,
             description = "Wait before the idle fleet is measured (default: ${DEFAULT-VALUE}).")
     private Duration settle = Duration.ZERO;

@@ -48,6 +48,7 @@ public final class FleetBench {
                     "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
             Fleet fleet = new Fleet(layout, processes, options.times().timeout(), watcher, this::show);
             options.phases().forEach(phase -> run(phase, fleet, directory, network));
+            watcher.doing(results.size(), results.size(), "stopping the nodes and removing their files");
             return report(fleet, directory, network.isPresent());
         } finally {
             network.ifPresent(HostNetwork::close);

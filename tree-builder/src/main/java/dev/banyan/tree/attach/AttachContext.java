@@ -26,6 +26,9 @@ final class AttachContext {
     /** Whether the node is short of CPU time. It then opens few connections, and takes the first free slot that it finds. */
     boolean starved;
 
+    /** When this node last ceased to be starved. */
+    long recoveredNanos = Long.MIN_VALUE;
+
     private long nowNanos;
     private final Effects<Effect> effects = new Effects<>();
 

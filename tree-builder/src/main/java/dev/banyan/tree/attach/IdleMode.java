@@ -79,6 +79,9 @@ final class IdleMode {
     }
 
     void starved(boolean nowStarved) {
+        if (context.starved && !nowStarved) {
+            context.recoveredNanos = context.now();
+        }
         context.starved = nowStarved;
         pace(givenNanos);
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class Improvement {
     private static final int MAX_SHIFT = 10;
 
+    /** Three pings of an idle link. Until then, the delay from the root still includes the queues of starved nodes. */
+    private static final long REMEASURE_NANOS = 30_000_000_000L;
+
     private final AttachParts parts;
     private final AttachContext context;
     private boolean held;
@@ -149,11 +152,12 @@ final class Improvement {
     }
 
     /**
-     * A look opens connections to many strangers. An idle member skips it if no parent could save enough, and otherwise
-     * keeps doubling the time between looks.
+     * A look opens connections to many strangers. An idle member skips it if no parent could save enough or its delay
+     * is outdated, and otherwise keeps doubling the time between looks.
      */
     private boolean isWorthALookWhileIdle(long boundNanos) {
         return boundNanos > 0
+                && context.recoveredNanos < context.now() - REMEASURE_NANOS
                 && (intervalNanos() < context.settings.improveIntervalMax().toNanos()
                         || Long.bitCount(++idleLooks) == 1);
     }

@@ -51,6 +51,21 @@ class StarvedMemberTest {
     }
 
     @Test
+    void inAnIdleTreeItSeeksNoBetterParentUntilTheDelaysHaveBeenMeasuredAgain() {
+        Stand stand = Stand.attached(3);
+        stand.tell(new Input.Starved(true));
+        stand.receive("p", new AttachMessage.Pace(2_000 * MILLI));
+        stand.tell(new Input.Starved(false));
+        stand.effects.clear();
+
+        stand.passUnderBeacon(29_000, "p");
+        assertThat(probes(stand)).isZero();
+
+        stand.passUnderBeacon(60_000, "p");
+        assertThat(probes(stand)).isPositive();
+    }
+
+    @Test
     void itProbesAFewContactsAtATime() {
         Stand stand =
                 joining(IntStream.range(0, 31).mapToObj(i -> Stand.id("n" + i)).toList());
