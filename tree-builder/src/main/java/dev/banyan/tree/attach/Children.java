@@ -37,10 +37,7 @@ final class Children {
         boolean silent;
         /** The size of its subtree according to its last report; 0 if it reports none. */
         int reportedSize;
-        /** When to ask it for a full report, and how often it has been asked; see {@link RosterAudit}. */
-        long auditNanos = Long.MAX_VALUE;
-
-        int audits;
+        final RosterAudit.Dispute dispute = new RosterAudit.Dispute();
         /** Where a child that only dials out was last told to go if this node is lost. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
 

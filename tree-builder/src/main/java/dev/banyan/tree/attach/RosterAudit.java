@@ -13,6 +13,33 @@ final class RosterAudit {
     /** Bounds the back-off for a disagreement that a full report does not end, such as a full roster. */
     private static final int DOUBLINGS_MAX = 6;
 
+    /**
+     * The disagreement with one child. Moving members make a wrong size match for moments, so agreement reduces the duration rather than resetting
+     * it.
+     */
+    static final class Dispute {
+        private boolean isOpen;
+        private long updatedNanos;
+        /** The time in disagreement minus the time in agreement, since the last request; never negative. */
+        private long netNanos;
+
+        private int requests;
+
+        private void update(long nowNanos, boolean disagrees) {
+            long elapsedNanos = nowNanos - updatedNanos;
+            if (isOpen) {
+                netNanos += elapsedNanos;
+            } else if (netNanos > 0 && elapsedNanos < netNanos) {
+                netNanos -= elapsedNanos;
+            } else {
+                netNanos = 0;
+                requests = 0;
+            }
+            isOpen = disagrees;
+            updatedNanos = nowNanos;
+        }
+    }
+
     private final AttachContext context;
     private final Children children;
     private final SubtreeMembers roster;
@@ -28,18 +55,22 @@ final class RosterAudit {
         wakeNanos = Long.MAX_VALUE;
         for (Child child : children.all()) {
             int known = child.reportedSize == 0 ? 0 : roster.size(child.id());
-            if (known == child.reportedSize) {
-                child.auditNanos = Long.MAX_VALUE;
-                child.audits = 0;
-            } else if (child.auditNanos == Long.MAX_VALUE) {
-                child.auditNanos = context.now() + GRACES * roster.graceNanos();
-            } else if (context.now() >= child.auditNanos) {
-                context.sendOnLink(child.id(), new AttachMessage.ReportAgain(known));
-                child.audits = Math.min(DOUBLINGS_MAX, child.audits + 1);
-                child.auditNanos = context.now() + ((GRACES * roster.graceNanos()) << child.audits);
+            Dispute dispute = child.dispute;
+            dispute.update(context.now(), known != child.reportedSize);
+            if (!dispute.isOpen) {
+                continue;
             }
-            wakeNanos = Math.min(wakeNanos, child.auditNanos);
+            if (dispute.netNanos >= limitNanos(dispute)) {
+                context.sendOnLink(child.id(), new AttachMessage.ReportAgain(known));
+                dispute.requests = Math.min(DOUBLINGS_MAX, dispute.requests + 1);
+                dispute.netNanos = 0;
+            }
+            wakeNanos = Math.min(wakeNanos, context.now() + limitNanos(dispute) - dispute.netNanos);
         }
+    }
+
+    private long limitNanos(Dispute dispute) {
+        return (GRACES * roster.graceNanos()) << dispute.requests;
     }
 
     long nextWakeNanos() {

@@ -298,6 +298,10 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         if (absence != null) {
             absence.sinceNanos = nowNanos();
         }
+        if (absence != null || known == null) {
+            // A queued record would reach the parent before the move that makes the parent expect it.
+            requeue(node);
+        }
         if (passOn) {
             tell(memberRecord);
         }
@@ -393,6 +397,13 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
 
     // ---- for the parent
 
+    private void requeue(NodeId node) {
+        C unsaid = news.remove(node);
+        if (unsaid != null) {
+            news.put(node, unsaid);
+        }
+    }
+
     private void tell(C memberRecord) {
         NodeId node = memberRecord.node();
         C unsaid = news.get(node);
@@ -434,8 +445,8 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             NodeId node = untold.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
+                // Its news stays queued: it may have to follow a move that this full report has missed.
                 taken.add(entry.memberRecord());
-                news.remove(node);
                 untold.addAll(childrenOf(node));
             }
         }

@@ -45,6 +45,32 @@ class RosterAuditTest {
     }
 
     @Test
+    void briefAgreementWhileMembersMoveDoesNotPostponeTheRequest() {
+        Stand root = rootWithChild(Optional.of(2));
+        for (int second = 0; second < 6; second++) {
+            root.pass(900);
+            root.receive("c", report(Optional.of(1)));
+            root.pass(100);
+            root.receive("c", report(Optional.of(2)));
+        }
+
+        assertThat(requests(root)).isEqualTo(1);
+    }
+
+    @Test
+    void briefDisagreementWhileMembersMoveCausesNoRequest() {
+        Stand root = rootWithChild(Optional.of(1));
+        for (int second = 0; second < 60; second++) {
+            root.receive("c", report(Optional.of(2)));
+            root.pass(400);
+            root.receive("c", report(Optional.of(1)));
+            root.pass(600);
+        }
+
+        assertThat(requests(root)).isZero();
+    }
+
+    @Test
     void aLastingDisagreementCausesFewRequests() {
         Stand root = rootWithChild(Optional.of(2));
         root.pass(600_000);

@@ -249,4 +249,15 @@ class SubtreeMembersTest {
         roster.reportAllAnew();
         assertThat(roster.takeNews(10)).extracting(MembershipRecord::node).containsExactly(id("a"), id("y"), id("x"));
     }
+
+    /** The reports of a large subtree take many messages, and members move before the last one has been sent. */
+    @Test
+    void theParentMissesNobodyIfMembersMoveWhileReportsAreQueued() {
+        for (long seed = 0; seed < 500; seed++) {
+            QueuedReports reports = new QueuedReports(seed);
+            reports.moveAtRandom(30);
+
+            assertThat(reports.missingAtTheParent()).as("seed %d", seed).isEmpty();
+        }
+    }
 }

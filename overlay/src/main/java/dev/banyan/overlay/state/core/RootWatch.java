@@ -18,7 +18,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class RootWatch {
     private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long STARVED_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long LONG_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** Applies from 2,000 members: reports take longer to climb a larger tree, and a wrong verdict costs more. */
+    private static final long MISSED_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
     /** The longest that a verdict is postponed, and the time for which a root counts as new. */
     private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** With fewer members, wrong verdicts are cheap. */
@@ -29,7 +31,7 @@ final class RootWatch {
     /** The owners of entries that are not in the roster, and since when; earliest first. */
     private LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
 
-    private long missedNanos = MISSED_NANOS;
+    private boolean starved;
     private boolean isRoot;
     private long newUntilNanos;
     /** Until when the roster counts as growing. */
@@ -44,8 +46,13 @@ final class RootWatch {
     }
 
     /** Members of a starved group take longer to find a new parent. */
-    void starved(boolean starved) {
-        missedNanos = starved ? STARVED_MISSED_NANOS : MISSED_NANOS;
+    void starved(boolean nowStarved) {
+        starved = nowStarved;
+    }
+
+    private long missedNanos() {
+        long forSizeNanos = (members.size() + missed.size()) * MISSED_NANOS_PER_MEMBER;
+        return starved ? LONG_MISSED_NANOS : Math.min(LONG_MISSED_NANOS, Math.max(MISSED_NANOS, forSizeNanos));
     }
 
     void end() {
@@ -65,7 +72,7 @@ final class RootWatch {
         members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
         boolean returned = missed.remove(member.name()) != null;
         if (returned && (nowNanos < newUntilNanos || missed.size() >= MANY)) {
-            growingUntilNanos = nowNanos + missedNanos;
+            growingUntilNanos = nowNanos + missedNanos();
         }
     }
 
@@ -104,6 +111,6 @@ final class RootWatch {
         long sinceNanos = missed.values().iterator().next();
         long latestNanos = sinceNanos + MISSED_MAX_NANOS;
         boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
-        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + missedNanos, growingUntilNanos));
+        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + missedNanos(), growingUntilNanos));
     }
 }

@@ -30,6 +30,17 @@ class RootWatchTest {
     }
 
     @Test
+    void waitsLongerInALargerGroup() {
+        begin(3_999, 4_000);
+        assertThat(watch.takeGone(6 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeGone(6 * SECOND)).hasSize(1);
+
+        begin(19_999, 20_000);
+        assertThat(watch.takeGone(15 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeGone(15 * SECOND)).hasSize(1);
+    }
+
+    @Test
     void declaresMostOfASmallGroupGoneAfterThreeSeconds() {
         begin(1, 10);
         assertThat(watch.takeGone(3 * SECOND)).hasSize(9);
