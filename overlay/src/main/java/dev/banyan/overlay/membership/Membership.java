@@ -35,6 +35,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -154,6 +158,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private record Removed() implements Command {}
 
+    private record Quarantined(Address address) implements Command {}
+
+    /** The ActorSystem at this address has shut down. */
+    private record Stopped(Address address) implements Command {}
+
     private record Tick() implements Command {}
 
     /**
@@ -173,6 +182,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;
 
     private static final int PORT_MAX = 65_535;
+
+    private static final int STOPPED_MAX = 100;
     private static final String NAME_ROLE = "name:";
     private static final String PROTOCOL_ROLE = "protocol:";
 
@@ -198,6 +209,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Members whose changes the core has not been told yet. */
     private final Set<UniqueAddress> gathered = new HashSet<>();
 
+    /** Nodes that stopped while this one was no member and have not answered since. */
+    private final Set<String> stopped = new HashSet<>();
+
     private int earlyTicks = EARLY_TICKS;
 
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
@@ -210,10 +224,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         cluster.subscriptions().tell(Subscribe.create(changes, ClusterEvent.ClusterDomainEvent.class));
         ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, event -> new Removed());
         cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
+        subscribe(QuarantinedEvent.class, event -> new Quarantined(event.uniqueAddress().address()));
+        subscribe(ThisActorSystemQuarantinedEvent.class, event -> new Quarantined(event.remoteAddress().address()));
+        subscribe(GracefulShutdownQuarantinedEvent.class, event -> new Stopped(event.uniqueAddress().address()));
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK);
         wiring.coreNodes().started();
         run(wiring.core().started(now()));
+    }
+
+    private <E> void subscribe(Class<E> type, org.apache.pekko.japi.function.Function<E, Command> adapt) {
+        ActorRef<E> adapter = getContext().messageAdapter(type, adapt);
+        getContext().getSystem().eventStream().tell(new EventStream.Subscribe<>(type, adapter));
     }
 
     /** The only way to start it. */
@@ -232,6 +254,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Changed.class, this::onChanged)
                 .onMessage(Gathered.class, m -> tellGathered())
                 .onMessage(Removed.class, m -> onRemoved())
+.onMessage(Quarantined.class, this::onQuarantined)
+.onMessage(Stopped.class, this::onStopped)
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
                 .onMessage(Synchronise.class, m -> synchronise())
                 .onMessage(Tick.class, m -> onTick())
@@ -290,6 +314,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
+    private Behavior<Command> onQuarantined(Quarantined quarantined) {
+        wiring.core().quarantined(now(), ClusterMembers.hostPort(quarantined.address()));
+        return this;
+    }
+
+    private Behavior<Command> onStopped(Stopped event) {
+        if (!wiring.core().isMember() && stopped.size() < STOPPED_MAX) {
+            stopped.add(ClusterMembers.hostPort(event.address()));
+        }
+        return this;
+    }
+
     private Behavior<Command> onTreeChanged(TreeChanged changed) {
         wiring.core().treeChanged(changed.group(), changed.event());
         return this;
@@ -303,7 +339,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> met(String address, Optional<Greeting> greeting) {
-        WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
+        stopped.remove(address);
+WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
         CoreNodes coreNodes = wiring.coreNodes();
         if (WireVersions.OWN.meets(versions)) {
             greeting.flatMap(Greeting::core).ifPresent(said -> coreNodes.greeted(address, said));
@@ -507,8 +544,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         private void say(List<String> addresses, Command what) {
             ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
             for (String address : addresses) {
-                resolver.<Command>resolveActorRef(uriOf(address) + "/user/" + ACTOR_NAME)
-                        .tell(what);
+                String path = uriOf(address) + "/user/" + ACTOR_NAME;
+                if (stopped.contains(address) && !wiring.core().isMember()) {
+                    // Pekko drops all other messages to this address, even after a new node has started there.
+                    getContext().getSystem().classicSystem().actorSelection(path).tell(what, null);
+                } else {
+                    resolver.<Command>resolveActorRef(path).tell(what);
+                }
             }
         }
 

@@ -11,6 +11,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scala.Option;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come to one cluster, in whatever order they start, and start again; none has a state directory. */
@@ -71,5 +79,56 @@ class ClusterStartTest {
 
             awaitCluster(nodes, "a", "b", "c");
         }
+    }
+
+    @Test
+    void aWaitingNodeJoinsASeedThatWasStoppedAndStartedAgain() throws Exception {
+        try (Nodes nodes = new Nodes(directory)) {
+            int port = startWaitingSeedAndNode(nodes, FreePorts.next());
+
+            nodes.node("a").close();
+            nodes.start("a", s -> impatient(s).withSeeds(List.of()).with("banyan.control.port", port));
+
+            awaitCluster(nodes, "a", "b");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aWaitingNodeJoinsAlthoughItAndItsSeedAreInQuarantine(String from, String to) throws Exception {
+        int founderPort = FreePorts.next();
+        try (Nodes nodes = new Nodes(directory)) {
+            startWaitingSeedAndNode(nodes, founderPort);
+
+            UniqueAddress other = Cluster.get(nodes.node(to).system()).selfMember().uniqueAddress();
+            transport(nodes.node(from)).quarantine(other.address(), Option.apply(other.longUid()), "test");
+            nodes.start("c", s -> impatient(s).withSeeds(List.of()).with("banyan.control.port", founderPort));
+
+            awaitCluster(nodes, "a", "b", "c");
+        }
+    }
+
+    
+
+    /** Starts {@code a}, which waits for an absent founder, and {@code b}, whose only seed is {@code a}. Returns the port of {@code a}. */
+    private static int startWaitingSeedAndNode(Nodes nodes, int founderPort) {
+        int port = FreePorts.next();
+        nodes.start("a", s -> impatient(s).withSeeds(List.of("127.0.0.1:" + founderPort)).with("banyan.control.port", port));
+        nodes.start("b", s -> impatient(s).withSeeds(List.of("127.0.0.1:" + port)));
+        await("a handshake").until(() -> hasShakenHands(nodes, "a", "b") && hasShakenHands(nodes, "b", "a"));
+        return port;
+    }
+
+    private static boolean hasShakenHands(Nodes nodes, String from, String to) {
+        return transport(nodes.node(from))
+                .association(Cluster.get(nodes.node(to).system()).selfMember().address())
+                .associationState()
+                .uniqueRemoteAddress()
+                .isDefined();
+    }
+
+    private static ArteryTransport transport(OverlayNode node) {
+        ExtendedActorSystem system = (ExtendedActorSystem) node.system().classicSystem();
+        return (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();
     }
 }

@@ -63,6 +63,8 @@ final class ClusterSearch {
     private long complainedNanos;
     private @Nullable Long answeredNanos;
     private @Nullable Long joinedNanos;
+    private @Nullable String quarantined;
+    private long quarantinedNanos;
 
     /**
      * @param firstTurn how long the first seed waits for an answer before it founds the cluster
@@ -92,6 +94,7 @@ final class ClusterSearch {
         widened = false;
         answeredNanos = null;
         joinedNanos = null;
+ quarantined = null;
         idle.clear();
         obstacles.clear();
         sinceNanos = nowNanos;
@@ -116,10 +119,7 @@ final class ClusterSearch {
         wasMember = true;
     }
 
-    /** Whether the node was a member before, under another ActorSystem. */
-    boolean wasMember() {
-        return wasMember;
-    }
+    
 
     /** Whether the node has founded a cluster, of which it may not yet be a member. */
     boolean hasFounded() {
@@ -173,6 +173,21 @@ final class ClusterSearch {
     /** See {@link MembershipCore#portChecked}. */
     void portChecked(long nowNanos, String address, boolean open) {
         probes.checked(nowNanos, address, open);
+    }
+
+    /** See {@link MembershipCore#quarantined}. */
+    void quarantined(long nowNanos, String address) {
+        if (quarantined == null && askedSet.contains(address)) {
+            quarantined = address;
+            quarantinedNanos = nowNanos;
+        }
+    }
+
+    /** Returns the quarantined address that keeps this node out of its cluster, once other addresses have had time to admit it. */
+    Optional<String> blockedAt(long nowNanos) {
+        return Optional.ofNullable(quarantined)
+                .filter(address -> nowNanos - quarantinedNanos >= settings.hailEvery().toNanos())
+                .filter(address -> !founded && !isAnswered(nowNanos));
     }
 
     /** See {@link MembershipCore#unfit}. */

@@ -62,6 +62,7 @@ public final class MembershipCore {
     private boolean started;
     private boolean member;
     private boolean rebuilding;
+ private boolean rebuilt;
     private boolean leaving;
     private boolean downedSelf;
     private int probeTurn;
@@ -116,7 +117,7 @@ public final class MembershipCore {
         if (isMember && !member) {
             member = true;
             probedNanos = nowNanos;
-            if (search.wasMember()) {
+            if (rebuilt) {
                 effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - lostNanos));
             }
             search.end();
@@ -170,6 +171,7 @@ public final class MembershipCore {
     private void rebuild(long nowNanos, String cause) {
         if (!rebuilding) {
             rebuilding = true;
+ rebuilt = true;
             member = false;
             lostNanos = nowNanos;
             effects.add(new MembershipEffect.Rebuild(cause));
@@ -269,6 +271,16 @@ public final class MembershipCore {
         return take();
     }
 
+    /**
+     * Pekko has quarantined the node at this address, or that node this one. They exchange no message until one of them has a new ActorSystem.
+     * Between members, downing sees to that; a node that is still searching replaces its own.
+     */
+    public void quarantined(long nowNanos, String address) {
+        if (isSearching() && peers.isEmpty()) {
+            search.quarantined(nowNanos, address);
+        }
+    }
+
     private boolean isLastOfItsPart() {
         return peers.stream()
                 .filter(ClusterPeer::reachable)
@@ -321,7 +333,10 @@ public final class MembershipCore {
             checkName(nowNanos);
             probe(nowNanos);
         } else {
-            search.tick(nowNanos);
+            search.blockedAt(nowNanos)
+                    .ifPresentOrElse(
+                            address -> rebuild(nowNanos, "the control connection to " + address + " has failed permanently"),
+                            () -> search.tick(nowNanos));
         }
         return take();
     }

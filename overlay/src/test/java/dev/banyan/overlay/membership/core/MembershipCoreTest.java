@@ -76,6 +76,30 @@ class MembershipCoreTest {
     }
 
     @Test
+    void aSearchingNodeReplacesItsActorSystemIfASeedIsQuarantined() {
+        core.started(0);
+        core.quarantined(0, "s1:1");
+
+        assertThat(pass(9)).isEmpty();
+        assertThat(pass(1))
+                .containsExactly(new MembershipEffect.Rebuild("the control connection to s1:1 has failed permanently"));
+        core.started(nowNanos);
+        assertThat(pass(20)).isEmpty();
+        assertThat(changed(node("s1", 1))).hasOnlyElementsOfType(MembershipEffect.Restored.class).hasSize(1);
+    }
+
+    @Test
+    void aQuarantineIsIgnoredIfItConcernsNoSeedOrAnotherSeedAnswers() {
+        core.started(0);
+        core.quarantined(0, "stranger:1");
+        assertThat(pass(15)).isEmpty();
+
+        core.quarantined(nowNanos, "s1:1");
+        core.met(nowNanos, "s2:1", new ClusterSize(3, "s2:1"));
+        assertThat(pass(12)).isEmpty();
+    }
+
+    @Test
     void aNodeWhoseSeedsAreGoneSaysSoAgainAndAgain() {
         core.started(0);
         List<MembershipEffect> said = pass(100);
