@@ -30,15 +30,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
-import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
-import org.apache.pekko.remote.artery.QuarantinedEvent;
-import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -48,6 +45,9 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.SelfRemoved;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /** Runs the membership core of a node in one ActorSystem: cluster events become inputs, effects become orders to the cluster. */
 public final class Membership extends AbstractBehavior<Membership.Command> {
@@ -224,9 +224,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         cluster.subscriptions().tell(Subscribe.create(changes, ClusterEvent.ClusterDomainEvent.class));
         ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, event -> new Removed());
         cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
-        subscribe(QuarantinedEvent.class, event -> new Quarantined(event.uniqueAddress().address()));
-        subscribe(ThisActorSystemQuarantinedEvent.class, event -> new Quarantined(event.remoteAddress().address()));
-        subscribe(GracefulShutdownQuarantinedEvent.class, event -> new Stopped(event.uniqueAddress().address()));
+        subscribe(
+                QuarantinedEvent.class,
+                event -> new Quarantined(event.uniqueAddress().address()));
+        subscribe(
+                ThisActorSystemQuarantinedEvent.class,
+                event -> new Quarantined(event.remoteAddress().address()));
+        subscribe(
+                GracefulShutdownQuarantinedEvent.class,
+                event -> new Stopped(event.uniqueAddress().address()));
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK);
         wiring.coreNodes().started();
@@ -254,8 +260,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Changed.class, this::onChanged)
                 .onMessage(Gathered.class, m -> tellGathered())
                 .onMessage(Removed.class, m -> onRemoved())
-.onMessage(Quarantined.class, this::onQuarantined)
-.onMessage(Stopped.class, this::onStopped)
+                .onMessage(Quarantined.class, this::onQuarantined)
+                .onMessage(Stopped.class, this::onStopped)
                 .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
                 .onMessage(Synchronise.class, m -> synchronise())
                 .onMessage(Tick.class, m -> onTick())
@@ -340,7 +346,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> met(String address, Optional<Greeting> greeting) {
         stopped.remove(address);
-WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
+        WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
         CoreNodes coreNodes = wiring.coreNodes();
         if (WireVersions.OWN.meets(versions)) {
             greeting.flatMap(Greeting::core).ifPresent(said -> coreNodes.greeted(address, said));
@@ -547,7 +553,11 @@ WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNT
                 String path = uriOf(address) + "/user/" + ACTOR_NAME;
                 if (stopped.contains(address) && !wiring.core().isMember()) {
                     // Pekko drops all other messages to this address, even after a new node has started there.
-                    getContext().getSystem().classicSystem().actorSelection(path).tell(what, null);
+                    getContext()
+                            .getSystem()
+                            .classicSystem()
+                            .actorSelection(path)
+                            .tell(what, null);
                 } else {
                     resolver.<Command>resolveActorRef(path).tell(what);
                 }

@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scala.Option;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come to one cluster, in whatever order they start, and start again; none has a state directory. */
 @Tag("long")
@@ -100,7 +100,8 @@ class ClusterStartTest {
         try (Nodes nodes = new Nodes(directory)) {
             startWaitingSeedAndNode(nodes, founderPort);
 
-            UniqueAddress other = Cluster.get(nodes.node(to).system()).selfMember().uniqueAddress();
+            UniqueAddress other =
+                    Cluster.get(nodes.node(to).system()).selfMember().uniqueAddress();
             transport(nodes.node(from)).quarantine(other.address(), Option.apply(other.longUid()), "test");
             nodes.start("c", s -> impatient(s).withSeeds(List.of()).with("banyan.control.port", founderPort));
 
@@ -108,12 +109,12 @@ class ClusterStartTest {
         }
     }
 
-    
-
     /** Starts {@code a}, which waits for an absent founder, and {@code b}, whose only seed is {@code a}. Returns the port of {@code a}. */
     private static int startWaitingSeedAndNode(Nodes nodes, int founderPort) {
         int port = FreePorts.next();
-        nodes.start("a", s -> impatient(s).withSeeds(List.of("127.0.0.1:" + founderPort)).with("banyan.control.port", port));
+        nodes.start(
+                "a",
+                s -> impatient(s).withSeeds(List.of("127.0.0.1:" + founderPort)).with("banyan.control.port", port));
         nodes.start("b", s -> impatient(s).withSeeds(List.of("127.0.0.1:" + port)));
         await("a handshake").until(() -> hasShakenHands(nodes, "a", "b") && hasShakenHands(nodes, "b", "a"));
         return port;

@@ -37,6 +37,7 @@ final class Children {
         boolean silent;
         /** The size of its subtree according to its last report; 0 if it reports none. */
         int reportedSize;
+
         final RosterAudit.Dispute dispute = new RosterAudit.Dispute();
         /** Where a child that only dials out was last told to go if this node is lost. */
         List<AttachMessage.Assignment> failoverPlan = List.of();

@@ -83,7 +83,8 @@ final class QueuedReports {
 
     private void attach(MembershipRecord top) {
         tree.put(top.node(), top);
-        middle.apply(via(top.node()), subtree(top.node()).stream().map(tree::get).toList());
+        middle.apply(
+                via(top.node()), subtree(top.node()).stream().map(tree::get).toList());
     }
 
     private NodeId anyParentOutside(List<NodeId> excluded) {

@@ -94,7 +94,7 @@ final class ClusterSearch {
         widened = false;
         answeredNanos = null;
         joinedNanos = null;
- quarantined = null;
+        quarantined = null;
         idle.clear();
         obstacles.clear();
         sinceNanos = nowNanos;
@@ -118,8 +118,6 @@ final class ClusterSearch {
         cutOff = false;
         wasMember = true;
     }
-
-    
 
     /** Whether the node has founded a cluster, of which it may not yet be a member. */
     boolean hasFounded() {
@@ -186,7 +184,8 @@ final class ClusterSearch {
     /** Returns the quarantined address that keeps this node out of its cluster, once other addresses have had time to admit it. */
     Optional<String> blockedAt(long nowNanos) {
         return Optional.ofNullable(quarantined)
-                .filter(address -> nowNanos - quarantinedNanos >= settings.hailEvery().toNanos())
+                .filter(address ->
+                        nowNanos - quarantinedNanos >= settings.hailEvery().toNanos())
                 .filter(address -> !founded && !isAnswered(nowNanos));
     }
 

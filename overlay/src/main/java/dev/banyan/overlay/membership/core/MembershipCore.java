@@ -62,7 +62,7 @@ public final class MembershipCore {
     private boolean started;
     private boolean member;
     private boolean rebuilding;
- private boolean rebuilt;
+    private boolean rebuilt;
     private boolean leaving;
     private boolean downedSelf;
     private int probeTurn;
@@ -171,7 +171,7 @@ public final class MembershipCore {
     private void rebuild(long nowNanos, String cause) {
         if (!rebuilding) {
             rebuilding = true;
- rebuilt = true;
+            rebuilt = true;
             member = false;
             lostNanos = nowNanos;
             effects.add(new MembershipEffect.Rebuild(cause));
@@ -335,7 +335,8 @@ public final class MembershipCore {
         } else {
             search.blockedAt(nowNanos)
                     .ifPresentOrElse(
-                            address -> rebuild(nowNanos, "the control connection to " + address + " has failed permanently"),
+                            address -> rebuild(
+                                    nowNanos, "the control connection to " + address + " has failed permanently"),
                             () -> search.tick(nowNanos));
         }
         return take();

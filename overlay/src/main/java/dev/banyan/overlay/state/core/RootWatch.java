@@ -111,6 +111,8 @@ final class RootWatch {
         long sinceNanos = missed.values().iterator().next();
         long latestNanos = sinceNanos + MISSED_MAX_NANOS;
         boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
-        return missesHalf ? latestNanos : Math.min(latestNanos, Math.max(sinceNanos + missedNanos(), growingUntilNanos));
+        return missesHalf
+                ? latestNanos
+                : Math.min(latestNanos, Math.max(sinceNanos + missedNanos(), growingUntilNanos));
     }
 }

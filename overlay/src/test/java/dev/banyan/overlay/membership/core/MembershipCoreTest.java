@@ -85,7 +85,9 @@ class MembershipCoreTest {
                 .containsExactly(new MembershipEffect.Rebuild("the control connection to s1:1 has failed permanently"));
         core.started(nowNanos);
         assertThat(pass(20)).isEmpty();
-        assertThat(changed(node("s1", 1))).hasOnlyElementsOfType(MembershipEffect.Restored.class).hasSize(1);
+        assertThat(changed(node("s1", 1)))
+                .hasOnlyElementsOfType(MembershipEffect.Restored.class)
+                .hasSize(1);
     }
 
     @Test
