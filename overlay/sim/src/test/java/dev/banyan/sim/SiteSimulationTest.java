@@ -81,6 +81,31 @@ class SiteSimulationTest {
         sited.assertCopies(0, FILE, 1.15, 0);
     }
 
+    /** On overloaded machines, links time out although both ends keep running. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aBrokenLinkToARunningEntryCausesNoSecondCopy(long seed) {
+        SitedGroup sited = new SitedGroup(seed, 3, 1, 15).formed();
+        List<Integer> site = sited.sites.membersOf("site-2");
+        List<Integer> entries = new ArrayList<>();
+        sited.group.watchTraffic((from, to, bytes) -> {
+            sited.sites.chunk(from, to, bytes);
+            if (site.contains(SimNames.index(to)) && !site.contains(SimNames.index(from))) {
+                entries.add(SimNames.index(to));
+            }
+        });
+        TransferId id = sited.send(0, 4 * FILE);
+        sited.simulation.runFor(Duration.ofMillis(900));
+        int entry = entries.get(0);
+        sited.simulation.partition(
+                List.of(entry), site.stream().filter(member -> member != entry).toList());
+        sited.simulation.runFor(Duration.ofSeconds(7));
+        sited.simulation.healAll();
+
+        assertThat(sited.awaitOutcome(0, id).verifiedCount()).isEqualTo(14);
+        sited.assertCopies(0, 4 * FILE, 1.05, 0.05);
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void theTreeEntersEachSiteOnceAgainAfterTheRootAndOthersDie(long seed) {

@@ -42,6 +42,8 @@ final class TransferRecord {
     List<Optional<NodeId>> upstreams = List.of();
     /** Those that were such and could not be reached when it was last tried. */
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
+    /** Members of the plan to which a bulk link has been open. */
+    final TreeSet<NodeId> reachedPeers = new TreeSet<>();
     /** Those that sent what was wrong: of a plan nothing is taken from them, and a tree neighbour among them is asked last. */
     final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
     /** How it stands with the links to those that this node dials, partners and planned parents alike. */

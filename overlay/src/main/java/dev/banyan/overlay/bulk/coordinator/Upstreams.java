@@ -2,8 +2,10 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -27,6 +29,7 @@ final class Upstreams {
     void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
         transfer.routing = routing;
         transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
+        transfer.reachedPeers.removeIf(reached -> routing.peer(reached).isEmpty());
         if (!transfer.takesPart && !transfer.released) {
             if (selected && transfer.header.recipients().isSelection()) {
                 lifecycle.select(transfer);
@@ -42,6 +45,9 @@ final class Upstreams {
 
     /** A bulk link has opened, so a lost peer may be back. */
     void reached(TransferRecord transfer, NodeId peer, long nowNanos) {
+        if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
+            transfer.reachedPeers.add(peer);
+        }
         if (transfer.lostUpstreams.remove(peer)) {
             aimAnew(transfer, nowNanos);
         }
@@ -76,12 +82,28 @@ final class Upstreams {
         }
     }
 
-    /** A newcomer does not prefer an upstream in another site: the next plan gives its site one entry for all newcomers. */
     private void tell(TransferRecord transfer, Routing routing) {
-        List<Optional<NodeId>> preferred = transfer.upstreams.stream()
-                .map(upstream -> upstream.filter(peer -> routing.seated() || !isInOtherSite(routing, peer)))
-                .toList();
+        List<Optional<NodeId>> parents = routing.upstreams(Set.of());
+        List<Optional<NodeId>> preferred = new ArrayList<>();
+        for (int stripe = 0; stripe < transfer.upstreams.size(); stripe++) {
+            Optional<NodeId> parent = parents.get(stripe);
+            preferred.add(transfer.upstreams
+                    .get(stripe)
+                    .filter(peer -> !isInOtherSite(routing, peer) || mayCross(transfer, routing, parent)));
+        }
         effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), preferred));
+    }
+
+    /**
+     * Whether an upstream in another site is used at once, and not only after the timeout of the site border. A newcomer waits for the next plan,
+     * which gives its site one entry for all newcomers. So does a member whose link to its parent has broken: if the parent has failed, the root
+     * plans a new entry, and otherwise the parent still receives the stripe for the site.
+     */
+    private static boolean mayCross(TransferRecord transfer, Routing routing, Optional<NodeId> parent) {
+        boolean hasBroken = parent.filter(transfer.reachedPeers::contains)
+                .filter(transfer.lostUpstreams::contains)
+                .isPresent();
+        return routing.seated() && !hasBroken;
     }
 
     private boolean isInOtherSite(Routing routing, NodeId peer) {
