@@ -81,7 +81,6 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     /** Besides the promising ones: some by chance, and the nearest ancestor not known, else nothing new would ever be found. */
     @Override
     public List<NodeId> prospects(long boundNanos) {
-
         if (!context.id().isDialable()) {
             return outboundProspects();
         }
