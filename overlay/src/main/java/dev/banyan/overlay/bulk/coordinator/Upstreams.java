@@ -86,7 +86,7 @@ final class Upstreams {
         List<Optional<NodeId>> parents = routing.upstreams(Set.of());
         List<Optional<NodeId>> preferred = new ArrayList<>();
         for (int stripe = 0; stripe < transfer.upstreams.size(); stripe++) {
-            Optional<NodeId> parent = parents.get(stripe);
+            Optional<NodeId> parent = stripe < parents.size() ? parents.get(stripe) : Optional.empty();
             preferred.add(transfer.upstreams
                     .get(stripe)
                     .filter(peer -> !isInOtherSite(routing, peer) || mayCross(transfer, routing, parent)));
