@@ -47,6 +47,8 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
         core
     }
 
+    private static final int SMALL_FLEET_NODES = 250;
+
     @Option(
             names = "--nodes",
             paramLabel = "N",
@@ -106,10 +108,10 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
     @Option(
             names = "--settle",
             paramLabel = "TIME",
-            defaultValue = "120s",
             converter = SecondsConverter.class,
-            description = "Wait before the idle fleet is measured (default: ${DEFAULT-VALUE}).")
-    private Duration settle = Duration.ZERO;
+            description = "Wait before the idle fleet is measured (default: 60s; 120s above " + SMALL_FLEET_NODES
+                    + " nodes).")
+    private @Nullable Duration settle;
 
     @Option(
             names = "--idle",
@@ -164,9 +166,14 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
                 new FleetOptions.Nodes(nodes, coreNodes, role == Role.edge, nodesPerJvm, tls),
                 phases.isEmpty() ? EnumSet.allOf(Phase.class) : EnumSet.copyOf(phases),
                 size,
-                new FleetOptions.Times(timeout, settle, idle, partition),
+                new FleetOptions.Times(timeout, settle(), idle, partition),
                 directory,
                 keep);
+    }
+
+    /** A large fleet saturates the machine, and its nodes stay starved for up to 80 s afterwards. */
+    private Duration settle() {
+        return settle != null ? settle : Duration.ofSeconds(nodes > SMALL_FLEET_NODES ? 120 : 60);
     }
 
     @Override
@@ -174,7 +181,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
         double perNode = options.nodes().standalone() ? PHASE_SECONDS_PER_PROCESS : PHASE_SECONDS_PER_NODE;
         return seconds(options.phases().size()
                         * (PHASE_SECONDS + perNode * options.nodes().count()))
-                .plus(options.phases().contains(Phase.IDLE) ? settle.plus(idle) : Duration.ZERO)
+                .plus(options.phases().contains(Phase.IDLE) ? settle().plus(idle) : Duration.ZERO)
                 .plus(options.phases().contains(Phase.PARTITION) ? partition : Duration.ZERO);
     }
 
