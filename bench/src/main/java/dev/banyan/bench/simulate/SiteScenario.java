@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.sim.CodecSizes;
 import dev.banyan.sim.SimGroup;
 import dev.banyan.sim.SimGroupSettings;
 import dev.banyan.sim.SimSites;
@@ -73,7 +74,7 @@ public final class SiteScenario {
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), plan.fanOut());
-        this.group = sites.newGroup(seed, settings, UPLINK_BITS_PER_SECOND);
+        this.group = sites.newGroup(seed, settings, new CodecSizes(), UPLINK_BITS_PER_SECOND);
     }
 
     /** Runs the scenario; call once. */

@@ -129,9 +129,9 @@ public final class SimSites implements SimTraffic {
     }
 
     /** Returns an empty group whose members are labelled with these sites, have their delays, and are counted here. */
-    public SimGroup newGroup(long seed, SimGroupSettings settings, long uplinkBitsPerSecond) {
-        SimGroup group = new SimGroup(
-                seed, settings, this::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+    public SimGroup newGroup(long seed, SimGroupSettings settings, WireSizes sizes, long uplinkBitsPerSecond) {
+        SimGroup group =
+                new SimGroup(seed, settings, this::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), sizes);
         group.watchTraffic(this);
         group.labelSites(this::siteOf);
         IntStream.range(0, siteOfMember.length)

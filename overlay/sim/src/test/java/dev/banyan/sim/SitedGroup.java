@@ -32,7 +32,7 @@ final class SitedGroup {
         this.random = new SplittableRandom(seed);
         Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
         SimGroupSettings parsed = SimGroupSettings.from(Section.at(config, "banyan"), 4);
-        this.group = sites.newGroup(seed, parsed, UPLINK);
+        this.group = sites.newGroup(seed, parsed, new CodecSizes(), UPLINK);
         this.simulation = group.simulation();
     }
 

@@ -5,7 +5,6 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -83,7 +82,7 @@ final class Upstreams {
     }
 
     private void tell(TransferRecord transfer, Routing routing) {
-        List<Optional<NodeId>> parents = routing.upstreams(Set.of());
+        List<Optional<NodeId>> parents = routing.upstreams(new TreeSet<>());
         List<Optional<NodeId>> preferred = new ArrayList<>();
         for (int stripe = 0; stripe < transfer.upstreams.size(); stripe++) {
             Optional<NodeId> parent = stripe < parents.size() ? parents.get(stripe) : Optional.empty();
