@@ -71,4 +71,9 @@ public final class FieldReader {
             throw new IllegalArgumentException("the input is truncated");
         }
     }
+
+    /** Whether fields remain, which a later version has appended. */
+    public boolean hasMore() {
+        return in.hasRemaining();
+    }
 }

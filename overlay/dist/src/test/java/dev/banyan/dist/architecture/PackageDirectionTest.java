@@ -22,7 +22,12 @@ class PackageDirectionTest {
     private static final String DIGEST = "overlay.digest";
 
     private static final List<String> FEATURES = List.of(
-            "overlay.transfers..", "overlay.fetch..", "overlay.release..", "overlay.topic..", "overlay.state..");
+            "overlay.deploy..",
+            "overlay.transfers..",
+            "overlay.fetch..",
+            "overlay.release..",
+            "overlay.topic..",
+            "overlay.state..");
 
     /** @param knows packages of Banyan that {@code name} may use besides itself; {@code ..} includes those below */
     record Part(String name, List<String> knows) {
@@ -147,6 +152,22 @@ class PackageDirectionTest {
                         "overlay.security",
                         "tree.config",
                         "tree.protocol"),
+                Part.of("overlay.deploy.core", "tree.protocol"),
+                Part.of(
+                        "overlay.deploy",
+                        "overlay",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.deploy.core",
+                        "overlay.group",
+                        "overlay.hook",
+                        "overlay.records..",
+                        "overlay.release..",
+                        "overlay.security",
+                        "overlay.state..",
+                        "overlay.status",
+                        "tree.config",
+                        "tree.protocol"),
                 Part.of("overlay.release.core", "overlay.bulk.transfer"),
                 Part.of(
                         "overlay.release",
@@ -155,6 +176,7 @@ class PackageDirectionTest {
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.group",
+                        "overlay.deploy.core",
                         "overlay.hook",
                         "overlay.release.core",
                         "overlay.signing",
@@ -197,6 +219,7 @@ class PackageDirectionTest {
                         "overlay.bulk.coordinator",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
+                        "overlay.deploy",
                         "overlay.fetch",
                         "overlay.group..",
                         "overlay.hook",
@@ -405,7 +428,17 @@ class PackageDirectionTest {
                         "overlay.security",
                         "overlay.status"),
                 Part.of(
+                        "server.cli.deploy",
+                        "server.cli",
+                        "server.cli.text",
+                        "server.cli.client",
+                        "server.cli.options",
+                        "server.admin.json",
+                        "overlay",
+                        "overlay.release.core"),
+                Part.of(
                         "server.cli.transfer",
+                        "server.cli.deploy",
                         "server.cli",
                         "server.cli.text",
                         "server.cli.client",

@@ -1,0 +1,230 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Advances one rollout for one epoch, from surveys of the members. It needs only the ledger to begin, so any node can take over.
+ *
+ * <p>A pure state machine: one thread, time and a survey in, the next progress out.
+ */
+public final class Driver {
+    /** A member that does not start or continue its activation for this long has failed. It outlasts the repair of the tree. */
+    public static final Duration SILENCE = Duration.ofSeconds(30);
+
+    /** The highest number of failures that a rollout may tolerate, because the record names them. */
+    public static final int FAILURES_MAX = 200;
+
+    /** So that a stall of the driver's own process fails nobody. */
+    private static final int MISSED_SURVEYS_MIN = 3;
+
+    /** Failures whose cause is stored in the record. The others are only named. */
+    private static final int EXPLAINED_MAX = 3;
+
+    /** Stands for the members of an inherited wave that are silent and whose names did not fit into the record. */
+    private static final String UNNAMED = "(unnamed member)";
+
+    private record Silence(long sinceNanos, int surveys) {}
+
+    private final Map<String, Silence> silences = new TreeMap<>();
+
+    /** The members of the open wave, and those among them that have not finished. */
+    private final Set<String> wave = new TreeSet<>();
+
+    private final Set<String> pending = new TreeSet<>();
+    private int waveNumber;
+    private OptionalLong waveEndNanos = OptionalLong.empty();
+
+    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a driven phase. */
+    public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
+        Survey survey = raw.relativeTo(head);
+        Progress progress = head.progress();
+        Strategy.Gate gate = head.intent().strategy().gate();
+        Targets targets = progress.targets().updated(survey);
+        trackWave(head, survey);
+        if (isCutOff(gate, targets, survey)) {
+            silences.clear();
+        }
+        List<Failure> failures = failures(nowNanos, head, survey);
+        failures.forEach(failure -> pending.remove(failure.member()));
+        if (failures.size() > gate.maxFailures()) {
+            return Optional.of(stop(head, targets, failures));
+        }
+        boolean isReachable =
+                !survey.targets().isEmpty() && gate.isReachable(survey.targets().size(), targets.known());
+        if (isReachable && pending.isEmpty()) {
+            Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
+            if (next.isPresent()) {
+                return next;
+            }
+        }
+        Progress.Phase phase = isReachable ? Progress.Phase.RUNNING : Progress.Phase.UNREACHABLE;
+        // While a wave is open, the recorded targets tell a successor who is in it.
+        return phase == progress.phase() && failures.equals(progress.failures())
+                ? Optional.empty()
+                : Optional.of(progress.step(
+                        phase, progress.waves(), pending.isEmpty() ? targets : progress.targets(), failures));
+    }
+
+    private void trackWave(Generation head, Survey survey) {
+        Waves waves = head.progress().waves();
+        if (waves.count() != waveNumber) {
+            open(
+                    waves.count(),
+                    head.progress().targets().missed().entrySet().stream()
+                            .filter(target ->
+                                    head.admits(target.getKey()) && (target.getValue() == 0 || !waves.forEveryone()))
+                            .map(Map.Entry::getKey)
+                            .toList());
+            if (wave.size() < waves.open().hashes().size()) {
+                pending.add(UNNAMED);
+            }
+        }
+        if (waves.forEveryone() || pending.contains(UNNAMED)) {
+            for (String member : survey.targets().keySet()) {
+                if (head.admits(member) && wave.add(member)) {
+                    pending.add(member);
+                }
+            }
+            if (wave.size() >= waves.open().hashes().size()) {
+                pending.remove(UNNAMED);
+            }
+        }
+        pending.removeIf(member -> Optional.ofNullable(survey.reports().get(member))
+                .filter(report -> report.state().hasPassed() || report.state() == Report.State.OTHER)
+                .isPresent());
+    }
+
+    private void open(int number, List<String> members) {
+        waveNumber = number;
+        waveEndNanos = OptionalLong.empty();
+        wave.clear();
+        wave.addAll(members);
+        pending.clear();
+        pending.addAll(members);
+    }
+
+    /** If the members outside the wave do not respond either, silence says nothing about the version. */
+    private boolean isCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
+        int responding = (int) survey.targets().keySet().stream()
+                .filter(member -> !pending.contains(member))
+                .count();
+        return !gate.isReachable(responding, targets.known() - pending.size());
+    }
+
+    private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
+        Map<String, Failure> failures = new LinkedHashMap<>();
+        head.progress().failures().forEach(failure -> failures.put(failure.member(), failure));
+        Set<String> silent = new TreeSet<>(pending);
+        silent.addAll(survey.in(Report.State.BEHIND));
+        survey.reports().forEach((member, report) -> {
+            Report.State state = report.state();
+            if (state == Report.State.FAILED
+                    || report.is(Report.Flag.STALLED)
+                    || (state == Report.State.REFUSED && pending.contains(member))) {
+                fail(failures, member, report.detail(), report.output());
+            } else if (state == Report.State.ACTIVATING
+                    || state == Report.State.FETCHING
+                    || state == Report.State.WAITING) {
+                silent.remove(member);
+            }
+        });
+        silences.keySet().retainAll(silent);
+        for (String member : silent) {
+            Silence silence = silences.merge(
+                    member, new Silence(nowNanos, 1), (old, fresh) -> new Silence(old.sinceNanos(), old.surveys() + 1));
+            if (silence.surveys() >= MISSED_SURVEYS_MIN && nowNanos - silence.sinceNanos() >= SILENCE.toNanos()) {
+                fail(
+                        failures,
+                        member,
+                        survey.reports().containsKey(member)
+                                ? "did not receive the deployment's record within " + SILENCE.toSeconds() + " s"
+                                : "stopped responding after it was told to activate",
+                        List.of());
+            }
+        }
+        return List.copyOf(failures.values());
+    }
+
+    private void fail(Map<String, Failure> failures, String member, String detail, List<String> output) {
+        if (failures.size() <= FAILURES_MAX) {
+            boolean isExplained = failures.size() < EXPLAINED_MAX;
+            failures.putIfAbsent(
+                    member,
+                    new Failure(member, waveNumber, isExplained ? detail : "", isExplained ? output : List.of()));
+        }
+    }
+
+    private static Progress stop(Generation head, Targets targets, List<Failure> failures) {
+        Progress.Phase phase =
+                head.intent().strategy().gate().rollsBack() ? Progress.Phase.ABORTED : Progress.Phase.FAILED;
+        return head.progress().step(phase, head.progress().waves().closed(), targets, failures);
+    }
+
+    /** No wave is open, and enough targets respond. */
+    private Optional<Progress> advance(
+            long nowNanos, Generation head, Survey survey, Targets targets, List<Failure> failures) {
+        Progress progress = head.progress();
+        Strategy strategy = head.intent().strategy();
+        Map<String, Report> unfinished = survey.targets();
+        failures.forEach(failure -> unfinished.remove(failure.member()));
+        List<Report> passed = unfinished.values().stream()
+                .filter(report -> report.state().hasPassed())
+                .toList();
+        unfinished.values().removeIf(report -> report.state().hasPassed());
+        if (unfinished.isEmpty()) {
+            return Optional.of(
+                    passed.isEmpty()
+                            ? stop(head, targets, failures)
+                            : progress.step(
+                                    Progress.Phase.COMPLETE, progress.waves().closed(), targets, failures));
+        }
+        if (waveEndNanos.isEmpty()) {
+            waveEndNanos = OptionalLong.of(nowNanos);
+        }
+        List<String> staged = survey.in(Report.State.STAGED).stream()
+                .filter(unfinished::containsKey)
+                .toList();
+        boolean isStaging = waveNumber == 0 && staged.size() < unfinished.size();
+        if (staged.isEmpty() || isStaging || !survey.in(Report.State.ACTIVATING).isEmpty()) {
+            return Optional.empty();
+        }
+        boolean anyChecked = survey.targets().values().stream().anyMatch(report -> report.is(Report.Flag.CHECKED));
+        int canaries = progress.waves().promoted()
+                ? 0
+                : strategy.canary()
+                        - (int) passed.stream()
+                                .filter(report -> !anyChecked || report.is(Report.Flag.CHECKED))
+                                .count();
+        if (canaries <= 0 && strategy.manual() && !progress.waves().promoted()) {
+            return Optional.of(
+                    progress.step(Progress.Phase.HELD, progress.waves().closed(), targets, failures));
+        }
+        if (waveNumber > 0
+                && nowNanos - waveEndNanos.getAsLong() < strategy.interval().toNanos()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                progress.step(Progress.Phase.RUNNING, startWave(head, survey, staged, canaries), targets, failures));
+    }
+
+    private Waves startWave(Generation head, Survey survey, List<String> staged, int canaries) {
+        Strategy strategy = head.intent().strategy();
+        Waves waves =
+                canaries > 0 ? head.progress().waves() : head.progress().waves().promote();
+        int size = strategy.waveSize(survey.targets().size());
+        List<String> members = canaries > 0
+                ? WavePlanner.canaries(staged, canaries, strategy, survey)
+                : WavePlanner.next(staged, size, strategy, survey);
+        open(waves.count() + 1, members);
+        int limit = size == 0 && strategy.bySite() ? Math.max(waves.limit(), members.size()) : size;
+        return waves.next(head.id(), members, canaries <= 0 && limit == 0, limit);
+    }
+}

@@ -1,0 +1,15 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+
+/**
+ * A member that has failed in a rollout.
+ *
+ * @param wave the wave during which it failed; 0 for staging
+ * @param output the last lines of its hook or health check
+ */
+public record Failure(String member, int wave, String detail, List<String> output) {
+    public Failure {
+        output = List.copyOf(output);
+    }
+}

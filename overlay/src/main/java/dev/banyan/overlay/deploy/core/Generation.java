@@ -1,0 +1,58 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Comparator;
+import java.util.Optional;
+
+/** An intent and the progress of its rollout. */
+public record Generation(Intent intent, Progress progress) {
+    /** Of two concurrent deployments, the one that got further wins, so a deployer that was cut off cannot displace a finished one. */
+    static final Comparator<Generation> ORDER = Comparator.comparingLong((Generation one) -> one.intent.number())
+            .thenComparing(one -> one.intent.kind())
+            .thenComparing(one -> one.phase() == Progress.Phase.COMPLETE)
+            .thenComparing(one -> one.progress.waves().count() > 0)
+            .thenComparing(Generation::id);
+
+    public String id() {
+        return intent.id();
+    }
+
+    public Progress.Phase phase() {
+        return progress.phase();
+    }
+
+    /** Changes whenever members must reconsider their state: with the generation, the attempt, and an abort. */
+    public String token() {
+        return id() + "." + progress.attempt() + (phase() == Progress.Phase.ABORTED ? "a" : "");
+    }
+
+    /** The version that has passed its rollout; empty until one has, and after a removal. */
+    public Optional<Content> lastStable() {
+        if (intent.removes()) {
+            return Optional.empty();
+        }
+        return phase() == Progress.Phase.COMPLETE ? Optional.of(intent.desired()) : intent.stable();
+    }
+
+    /** Whether members return to an earlier version. */
+    public boolean reverts() {
+        return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;
+    }
+
+    /** Whether the member is in the open wave. */
+    public boolean admits(String member) {
+        return progress.waves().forEveryone() || progress.waves().open().include(id(), member);
+    }
+
+    public Generation with(Progress next) {
+        return new Generation(intent, next);
+    }
+
+    /** Whether the driver that started with the other state of a generation is to continue with this one. */
+    public boolean isDrivenAs(Generation started) {
+        Progress.Turn turn = started.progress.turn();
+        return id().equals(started.id())
+                && phase().isDriven()
+                && progress.turn().epoch() == turn.epoch()
+                && progress.turn().driver().equals(turn.driver());
+    }
+}

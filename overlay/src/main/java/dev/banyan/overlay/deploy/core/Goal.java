@@ -1,0 +1,64 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The versions that one target should have and run.
+ *
+ * @param target the version that the member's state refers to; empty after an aborted first deployment that leaves nothing to return to
+ * @param run the version to run now: the target, or another one until the member's wave
+ * @param admitted whether a wave tells the member to activate the target
+ * @param lineage as in {@link Installed}
+ */
+record Goal(
+        Generation head,
+        Optional<Content> target,
+        Optional<Content> run,
+        boolean admitted,
+        String token,
+        List<String> lineage) {
+    static Goal of(Ledger ledger, Generation head, String self, Optional<Installed> installed) {
+        List<String> lineage = ledger.generations().stream().map(Generation::id).toList();
+        if (head.phase().isFinal()) {
+            Optional<Content> target = head.lastStable().or(() -> installed.flatMap(Installed::sent));
+            return new Goal(head, target, target, false, head.token(), lineage);
+        }
+        Optional<Content> desired = Optional.of(head.intent().desired());
+        boolean admitted = head.admits(self);
+        Optional<Content> run = admitted
+                ? desired
+                : installed
+                        .filter(last -> stays(ledger, head, last))
+                        .map(Installed::content)
+                        .or(head::lastStable)
+                        .or(() -> installed.flatMap(Installed::sent));
+        return new Goal(head, desired, run, admitted, head.token(), lineage);
+    }
+
+    /** A member that an unfinished rollout has switched is not switched back just to wait for its next wave. */
+    private static boolean stays(Ledger ledger, Generation head, Installed last) {
+        if (last.is(head.intent().desired(), Installed.Outcome.HEALTHY)) {
+            return true;
+        }
+        return ledger.find(last.generation())
+                .filter(own -> !own.phase().isFinal() && own.intent().desired().equals(last.content()))
+                .filter(own -> own.id().equals(head.id()) || last.outcome() != Installed.Outcome.FAILED)
+                .isPresent();
+    }
+
+    /** Whether a modified copy of the target is replaced. A rollback uses it, because an intact one may no longer exist. */
+    boolean replacesModified() {
+        return head.progress().repairs() || !head.reverts();
+    }
+
+    /** Whether a stored copy of the target is read before it is used. An abort must be fast. */
+    boolean verifies() {
+        return head.progress().repairs() || head.phase() != Progress.Phase.ABORTED;
+    }
+
+    Stream<Content> needed() {
+        return Stream.concat(run.stream(), target.stream()).distinct();
+    }
+}

@@ -1,0 +1,21 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Optional;
+
+/**
+ * The result of looking for a version on a member's disk.
+ *
+ * @param isCurrent whether the name points to the best copy
+ * @param detail the modification, or the obstacle
+ * @param sent the version that the name points to, if its hook has succeeded or the member has none
+ */
+public record Inspection(Presence presence, boolean isCurrent, String detail, Optional<Content> sent) {
+    /** The condition of the best copy. */
+    public enum Presence {
+        MISSING,
+        INTACT,
+        MODIFIED,
+        /** The version cannot be stored or activated under the name. */
+        BLOCKED
+    }
+}

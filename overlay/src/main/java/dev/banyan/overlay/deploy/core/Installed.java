@@ -1,0 +1,54 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A member's last activation. It is stored before the switch, so that a restart completes it.
+ *
+ * @param token the {@link Generation#token} under which the activation was started or last confirmed
+ * @param lineage the ID of that generation, followed by those of the generations that the ledger had besides
+ * @param run identifies the run of the hook; empty if none is needed, because a sent version was adopted
+ * @param detail the cause of a failure
+ * @param sent the version that the member ran before its first deployment
+ */
+public record Installed(
+        Content content,
+        String token,
+        List<String> lineage,
+        String run,
+        Outcome outcome,
+        String detail,
+        List<String> output,
+        Optional<Content> sent) {
+    /** The outcomes. The names are part of the stored format. */
+    public enum Outcome {
+        PENDING,
+        HEALTHY,
+        FAILED
+    }
+
+    public Installed {
+        lineage = List.copyOf(lineage);
+        output = List.copyOf(output);
+        if (lineage.isEmpty()) {
+            throw new IllegalArgumentException("an activation needs a generation");
+        }
+    }
+
+    String generation() {
+        return lineage.get(0);
+    }
+
+    boolean is(Content other, Outcome expected) {
+        return content.equals(other) && outcome == expected;
+    }
+
+    Installed ended(Outcome result, String cause, List<String> lines) {
+        return new Installed(content, token, lineage, run, result, cause, lines, sent);
+    }
+
+    Installed confirmed(Goal goal) {
+        return new Installed(content, goal.token(), goal.lineage(), run, outcome, detail, output, sent);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Optional;
+
+/**
+ * An operator's command that starts a generation. It never changes afterwards.
+ *
+ * @param number one more than the highest that its author knew; concurrent intents can share it
+ * @param id unique, also among concurrent intents
+ * @param createdMillis the author's wall clock, for display only
+ * @param selector conditions on the labels of the targets; empty for all members
+ * @param stable the version to which an abort or a rollback of this generation returns
+ */
+public record Intent(
+        long number,
+        String id,
+        Kind kind,
+        String author,
+        long createdMillis,
+        String message,
+        String selector,
+        Content desired,
+        Optional<Content> stable,
+        Strategy strategy) {
+    /** The commands. Among concurrent intents, a later constant wins. The names are part of the stored format. */
+    public enum Kind {
+        DEPLOY,
+        ROLLBACK,
+        /** Members stop following the name and keep their files. */
+        REMOVE,
+        /** Members stop following the name and delete its versions. */
+        PURGE
+    }
+
+    /** Whether the intent ends the deployment. */
+    public boolean removes() {
+        return kind == Kind.REMOVE || kind == Kind.PURGE;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One member's side of {@link Permits}. Not thread-safe. */
+final class PermitClient {
+    private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final Consumer<Permits.Request> root;
+
+    /** Null while the member neither has nor wants a permit. */
+    private Permits.@Nullable Request request;
+
+    private long nextNanos;
+    private String blocker = "";
+
+    PermitClient(Consumer<Permits.Request> root) {
+        this.root = root;
+    }
+
+    /** Returns whether the member has the permit, and requests it if not. */
+    boolean acquire(long nowNanos, Permits.Request wanted) {
+        if (request == null || !request.queue().equals(wanted.queue())) {
+            release();
+            request = wanted;
+            nextNanos = nowNanos;
+        }
+        return request.use() == Permits.Use.ACTIVE;
+    }
+
+    void replied(long nowNanos, Permits.Request answered, Permits.Reply reply) {
+        if (answered.equals(request) && answered.use() == Permits.Use.WAITING) {
+            blocker = reply.blocker();
+            nextNanos =
+                    nowNanos + (reply.granted() ? Permits.RENEW_NANOS : Math.min(reply.retryNanos(), RETRY_NANOS_MAX));
+            if (reply.granted()) {
+                use(Permits.Use.ACTIVE);
+            }
+        }
+    }
+
+    /** The activation has failed. The member goes on reporting that, so that others do not follow it. */
+    void failed(long nowNanos) {
+        use(Permits.Use.FAILED);
+        nextNanos = nowNanos;
+    }
+
+    boolean isFailed() {
+        return request != null && request.use() == Permits.Use.FAILED;
+    }
+
+    void release() {
+        use(Permits.Use.DONE);
+        Optional.ofNullable(request).ifPresent(root);
+        request = null;
+        blocker = "";
+    }
+
+    private void use(Permits.Use use) {
+        if (request != null) {
+            request =
+                    new Permits.Request(request.queue(), request.member(), use, request.limit(), request.maxFailures());
+        }
+    }
+
+    /** Sends the request if it is due, and returns when the next one is. */
+    long poll(long nowNanos) {
+        if (request == null) {
+            return TreeProtocol.NEVER;
+        }
+        if (nowNanos >= nextNanos) {
+            nextNanos = nowNanos + Permits.RENEW_NANOS;
+            root.accept(request);
+        }
+        return nextNanos;
+    }
+
+    String blocker() {
+        return blocker;
+    }
+}

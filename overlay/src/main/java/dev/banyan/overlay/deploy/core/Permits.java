@@ -1,0 +1,114 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits how many members switch at once outside a wave: when they catch up, are repaired, or roll back. It runs at the root of the tree, so it needs
+ * no driver. A permit decides only when a member switches, never to what, and so needs no signature.
+ *
+ * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; one thread.
+ */
+public final class Permits {
+    /** The interval at which a member renews its permit. */
+    static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long LEARN_NANOS = 3 * RENEW_NANOS;
+    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Waiting members together send about 100 requests per second. */
+    private static final long RETRY_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final int QUEUES_MAX = 256;
+    private static final int MEMBERS_MAX = 20_000;
+
+    /** A member's use of a permit. The names are part of the wire format. */
+    public enum Use {
+        WAITING,
+        ACTIVE,
+        FAILED,
+        DONE
+    }
+
+    /**
+     * Requests, renews or returns a permit.
+     *
+     * @param queue identifies the members that share the limit
+     * @param limit members that may be active at once
+     * @param maxFailures failed members beyond which nobody is admitted
+     */
+    public record Request(String queue, String member, Use use, int limit, int maxFailures) {}
+
+    /**
+     * The response to a request.
+     *
+     * @param retryNanos the time until a member without a permit asks again
+     * @param blocker a failed member that stops the others; empty if there is none
+     */
+    public record Reply(boolean granted, long retryNanos, String blocker) {}
+
+    /** For each use, the members with their expiry, earliest first. */
+    private static final class Queue {
+        final Map<Use, LinkedHashMap<String, Long>> members = new EnumMap<>(Use.class);
+
+        Map<String, Long> of(Use use) {
+            return members.computeIfAbsent(use, key -> new LinkedHashMap<>());
+        }
+
+        void expire(long nowNanos) {
+            for (Map<String, Long> leases : members.values()) {
+                Iterator<Long> oldest = leases.values().iterator();
+                while (oldest.hasNext() && oldest.next() < nowNanos) {
+                    oldest.remove();
+                }
+            }
+        }
+    }
+
+    /** Least recently used first. */
+    private final Map<String, Queue> queues = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long learningUntilNanos;
+
+    public Permits(long nowNanos) {
+        becameRoot(nowNanos);
+    }
+
+    /** This node has become the root, so members may hold permits that it does not know. */
+    public void becameRoot(long nowNanos) {
+        learningUntilNanos = nowNanos + LEARN_NANOS;
+    }
+
+    public Reply handle(long nowNanos, Request request) {
+        Queue queue = queues.computeIfAbsent(request.queue(), key -> new Queue());
+        if (queues.size() > QUEUES_MAX) {
+            queues.remove(queues.keySet().iterator().next());
+        }
+        queue.expire(nowNanos);
+        // The response that granted it may have been lost.
+        boolean hadPermit = queue.of(Use.ACTIVE).containsKey(request.member());
+        queue.members.values().forEach(leases -> leases.remove(request.member()));
+        Set<String> failed = queue.of(Use.FAILED).keySet();
+        String blocker = failed.size() > request.maxFailures()
+                ? failed.stream().findFirst().orElse("")
+                : "";
+        boolean granted = request.use() == Use.WAITING
+                && (hadPermit
+                        || (nowNanos >= learningUntilNanos
+                                && blocker.isEmpty()
+                                && queue.of(Use.ACTIVE).size() < request.limit()));
+        Map<String, Long> leases = queue.of(granted ? Use.ACTIVE : request.use());
+        if (request.use() != Use.DONE && leases.size() < MEMBERS_MAX) {
+            leases.put(request.member(), nowNanos + LEASE_NANOS);
+        }
+        long retryNanos = Math.max(
+                blocker.isEmpty() ? RETRY_NANOS_MIN : RENEW_NANOS,
+                queue.of(Use.WAITING).size() * RETRY_NANOS_PER_MEMBER);
+        return new Reply(granted, retryNanos, blocker);
+    }
+}

@@ -1,0 +1,104 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The state of one generation's rollout.
+ *
+ * @param attempt raised to make failed members try again
+ * @param repairs whether the attempt was raised by a repair, so that members also restore modified files
+ * @param failures of this attempt
+ */
+public record Progress(
+        Turn turn, Phase phase, int attempt, boolean repairs, Waves waves, Targets targets, List<Failure> failures) {
+    /** An abort beats any other progress, and a later epoch fences an earlier one. */
+    static final Comparator<Progress> ORDER = Comparator.comparing(
+                    (Progress progress) -> progress.phase == Phase.ABORTED)
+            .thenComparingInt(progress -> progress.turn.epoch())
+            .thenComparing(progress -> progress.turn.driver())
+            .thenComparingLong(progress -> progress.turn.step())
+            .thenComparingInt(progress -> progress.targets.missed().size());
+
+    /**
+     * The author of a progress update.
+     *
+     * @param epoch raised by each command of an operator
+     * @param driver the node that executed that command
+     * @param step raised by each update of the driver
+     */
+    public record Turn(int epoch, String driver, long step) {}
+
+    /** The phases. The names are part of the stored format. */
+    public enum Phase {
+        /** The driver stages the version and starts waves. */
+        RUNNING,
+        /** Too few targets respond. The driver continues when enough do. */
+        UNREACHABLE,
+        /** The canaries are healthy, and the rollout waits for a promotion. */
+        HELD,
+        /** An operator has paused the rollout. */
+        PAUSED,
+        /** Too many members have failed, and they stay as they are. */
+        FAILED,
+        /** The desired version is stable. */
+        COMPLETE,
+        /** Too many members have failed, and all return to the stable version. */
+        ABORTED;
+
+        /** Whether a driver is needed now. */
+        public boolean isDriven() {
+            return this == RUNNING || this == UNREACHABLE;
+        }
+
+        /** Whether no wave can follow. */
+        public boolean isFinal() {
+            return this == COMPLETE || this == ABORTED;
+        }
+    }
+
+    public Progress {
+        failures = List.copyOf(failures);
+    }
+
+    /** The next update of the same driver. */
+    Progress step(Phase next, Waves nextWaves, Targets nextTargets, List<Failure> nextFailures) {
+        return new Progress(
+                new Turn(turn.epoch(), turn.driver(), turn.step() + 1),
+                next,
+                attempt,
+                repairs,
+                nextWaves,
+                nextTargets,
+                nextFailures);
+    }
+
+    /** The update by which a node takes over. */
+    Progress takenOver(String node, Phase next, Waves nextWaves, Targets nextTargets) {
+        return new Progress(
+                new Turn(turn.epoch() + 1, node, 0), next, attempt, repairs, nextWaves, nextTargets, failures);
+    }
+
+    /** Starts a new attempt. A finished rollout keeps its failures, which explain its outcome. */
+    Progress retried() {
+        return new Progress(
+                turn, phase, attempt + 1, phase.isFinal(), waves, targets, phase.isFinal() ? failures : List.of());
+    }
+
+    /** Drops what only the current generation needs. */
+    Progress archived() {
+        return new Progress(
+                turn,
+                phase,
+                attempt,
+                repairs,
+                waves.closed(),
+                Targets.NONE,
+                failures.stream().limit(1).toList());
+    }
+
+    /** Retains at most that many names of targets. */
+    public Progress withTargetNames(int namesMax) {
+        return new Progress(turn, phase, attempt, repairs, waves, targets.truncated(namesMax), failures);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A member's state in one deployment.
+ *
+ * @param token the {@link Generation#token} that the state refers to; empty if the member follows no generation
+ * @param version the version that the member has activated; empty if there is none
+ * @param detail the cause of a failure, drift, refusal or delay
+ * @param output the last lines of a failed hook or health check
+ */
+public record Report(State state, String token, String version, String detail, List<String> output, Set<Flag> flags) {
+    /** The states. The names are part of the wire format. */
+    public enum State {
+        /** The member does not match the selector. */
+        OTHER,
+        /** The member matches the selector, but its settings do not let it follow. */
+        REFUSED,
+        /** The member has not received the current record. */
+        BEHIND,
+        /** The member lacks the version, and nobody is sending it. */
+        WAITING,
+        FETCHING,
+        /** The member has the version and waits for its turn. */
+        STAGED,
+        /** The hook or the health check is running. */
+        ACTIVATING,
+        CURRENT,
+        /** The member was healthy, but its files or its link have been modified. */
+        DRIFTED,
+        FAILED,
+        /** A first deployment was aborted before the member's wave. */
+        UNCHANGED;
+
+        /** Whether the member is a target. */
+        public boolean follows() {
+            return this != OTHER && this != REFUSED;
+        }
+
+        /** Whether the member has passed its health gate. */
+        public boolean hasPassed() {
+            return this == CURRENT || this == DRIFTED;
+        }
+    }
+
+    /** Further facts. The names are part of the wire format. */
+    public enum Flag {
+        /** The member has a hook or a health check, so it is a meaningful canary. */
+        CHECKED,
+        /** The member has been waiting for content for too long. */
+        STALLED,
+        /** The member is reading its files. */
+        VERIFYING,
+        /** The node is driving the rollout. */
+        DRIVES
+    }
+
+    public Report {
+        output = List.copyOf(output);
+        flags = Collections.unmodifiableSet(new TreeSet<>(flags));
+    }
+
+    /** The report of a member that follows no generation. */
+    public static Report of(State state, String detail) {
+        return new Report(state, "", "", detail, List.of(), new TreeSet<>());
+    }
+
+    public boolean is(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    public Report with(Flag flag, boolean isSet) {
+        Set<Flag> next = new TreeSet<>(flags);
+        if (isSet) {
+            next.add(flag);
+        }
+        return new Report(state, token, version, detail, output, next);
+    }
+
+    /** This report as a reader sees it that knows another token. */
+    Report relativeTo(String expected) {
+        return !state.follows() || token.equals(expected)
+                ? this
+                : new Report(State.BEHIND, token, version, "", List.of(), flags);
+    }
+}

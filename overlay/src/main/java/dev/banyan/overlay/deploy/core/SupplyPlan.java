@@ -1,0 +1,88 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Assigns the members that lack a version to members that have it. Members with the same holder share one transfer. */
+public final class SupplyPlan {
+    /** A member's need for a version. The names are part of the wire format. */
+    public enum Need {
+        NONE,
+        /** The member has not yet received the record, or is still looking at its disk. */
+        UNDECIDED,
+        LACKING,
+        RECEIVING
+    }
+
+    /**
+     * A member's need.
+     *
+     * @param failedHolders members from which a download has failed recently
+     */
+    public record Demand(Need need, List<String> failedHolders) {
+        /** The member does not need the version. */
+        public static final Demand NONE = new Demand(Need.NONE, List.of());
+    }
+
+    /**
+     * A member's response to the root.
+     *
+     * @param holds whether it has a copy that is not known to be modified
+     * @param sending whether it is sending that copy now
+     */
+    public record Holding(boolean holds, boolean sending, Demand demand) {}
+
+    private SupplyPlan() {}
+
+    /**
+     * Returns the recipients by holder. A member is left out while it is better served by a transfer in progress, and asks again.
+     *
+     * @param sites by member
+     * @param turn varies the choice among equal holders
+     */
+    public static SortedMap<String, List<String>> of(
+            SortedMap<String, Holding> members, Map<String, String> sites, int turn) {
+        List<String> holders = new ArrayList<>();
+        Set<String> supplied = new TreeSet<>();
+        SortedMap<String, List<String>> lacking = new TreeMap<>();
+        members.forEach((member, holding) -> {
+            String site = sites.getOrDefault(member, "");
+            if (holding.holds()) {
+                holders.add(member);
+            }
+            if (holding.demand().need() == Need.RECEIVING) {
+                supplied.add(site);
+            }
+            if (holding.demand().need() == Need.LACKING) {
+                lacking.computeIfAbsent(site, key -> new ArrayList<>()).add(member);
+            }
+        });
+        Collections.rotate(holders, turn);
+        SortedMap<String, List<String>> plan = new TreeMap<>();
+        lacking.forEach((site, recipients) -> {
+            Set<String> failed = new TreeSet<>();
+            recipients.forEach(member -> failed.addAll(
+                    Objects.requireNonNull(members.get(member)).demand().failedHolders()));
+            Predicate<String> isLocal = holder -> sites.getOrDefault(holder, "").equals(site);
+            holders.stream()
+                    .filter(holder ->
+                            !Objects.requireNonNull(members.get(holder)).sending())
+                    // A transfer into the site will produce a holder there.
+                    .filter(holder -> isLocal.test(holder) || !supplied.contains(site))
+                    .min(Comparator.comparing((String holder) -> failed.contains(holder))
+                            .thenComparing(holder -> !isLocal.test(holder)))
+                    .ifPresent(holder -> plan.computeIfAbsent(holder, key -> new ArrayList<>())
+                            .addAll(recipients));
+        });
+        return plan;
+    }
+}

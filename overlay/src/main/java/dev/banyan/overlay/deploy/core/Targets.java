@@ -1,0 +1,68 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The members that a deployment is known to apply to, whether they respond or not.
+ *
+ * <p>A member that has missed a whole rollout no longer counts towards the reachable share, so that decommissioned machines do not block later
+ * rollouts. It is still listed as offline until it has missed {@value #MISSED_MAX}.
+ *
+ * @param missed by name: 0 if the member responded most recently, 1 if it counts although it did not, and one more for each rollout since
+ * @param unnamed members that count, but whose names did not fit into the record
+ */
+public record Targets(SortedMap<String, Integer> missed, int unnamed) {
+    /** No targets. */
+    public static final Targets NONE = new Targets(new TreeMap<>(), 0);
+
+    private static final int MISSED_MAX = 10;
+
+    public Targets {
+        missed = Collections.unmodifiableSortedMap(new TreeMap<>(missed));
+    }
+
+    /** The number of members against which the reachable share is measured. */
+    public int known() {
+        return unnamed
+                + (int) missed.values().stream().filter(count -> count <= 1).count();
+    }
+
+    /** Applies a survey: adds the targets in it, and forgets the members that have responded but are none. */
+    public Targets updated(Survey survey) {
+        SortedMap<String, Integer> next = new TreeMap<>();
+        missed.forEach((member, count) -> next.put(member, Math.max(1, count)));
+        survey.silent().forEach(member -> next.putIfAbsent(member, 1));
+        survey.targets().keySet().forEach(member -> next.put(member, 0));
+        int added = next.size() - missed.size();
+        survey.reports().forEach((member, report) -> {
+            if (!report.state().follows()) {
+                next.remove(member);
+            }
+        });
+        return new Targets(next, Math.max(0, unnamed - added));
+    }
+
+    /** The targets that the generation after a completed one starts with. */
+    Targets aged() {
+        SortedMap<String, Integer> next = new TreeMap<>();
+        missed.forEach((member, count) -> {
+            if (count < MISSED_MAX) {
+                next.put(member, count + 1);
+            }
+        });
+        return new Targets(next, unnamed);
+    }
+
+    /** Retains at most that many names, preferring those of offline members, which no survey can supply. */
+    public Targets truncated(int namesMax) {
+        SortedMap<String, Integer> kept = new TreeMap<>();
+        missed.entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getValue() == 0))
+                .limit(namesMax)
+                .forEach(entry -> kept.put(entry.getKey(), entry.getValue()));
+        return new Targets(kept, known() - new Targets(kept, 0).known());
+    }
+}

@@ -1,0 +1,41 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * A compact set of member names, as 32-bit hashes. A name that is not in a full set is mistaken for a member with a probability of 1 in 4 million.
+ *
+ * @param hashes sorted
+ */
+public record Tickets(List<Integer> hashes) {
+    /** The maximum size, so that a set fits into a record or a query. */
+    public static final int SIZE_MAX = 1024;
+
+    /** The empty set. */
+    public static final Tickets NONE = new Tickets(List.of());
+
+    public Tickets {
+        hashes = hashes.stream().sorted().toList();
+    }
+
+    /** Creates a set. The salt makes collisions differ between sets. */
+    public static Tickets of(String salt, Collection<String> members) {
+        return new Tickets(members.stream().map(member -> hash(salt, member)).toList());
+    }
+
+    /** Whether the set, which was created with the same salt, contains the member. */
+    public boolean include(String salt, String member) {
+        return !hashes.isEmpty() && Collections.binarySearch(hashes, hash(salt, member)) >= 0;
+    }
+
+    private static int hash(String salt, String member) {
+        return ByteBuffer.wrap(Sha256.create()
+                        .digest(new FieldWriter().text(salt).text(member).toBytes()))
+                .getInt();
+    }
+}

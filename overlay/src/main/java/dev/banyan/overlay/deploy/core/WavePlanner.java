@@ -1,0 +1,69 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Chooses the members of waves. */
+public final class WavePlanner {
+    private WavePlanner() {}
+
+    /**
+     * The next wave.
+     *
+     * @param waiting the members that have not been activated
+     * @param size the maximum; 0 for no limit
+     */
+    static List<String> next(List<String> waiting, int size, Strategy strategy, Survey survey) {
+        List<String> ordered = ordered(waiting, strategy, survey);
+        String site = survey.siteOf(ordered.get(0));
+        int most = size == 0 && !strategy.bySite()
+                ? Integer.MAX_VALUE
+                : Math.min(size == 0 ? Integer.MAX_VALUE : size, Tickets.SIZE_MAX);
+        return ordered.stream()
+                .filter(member -> !strategy.bySite() || survey.siteOf(member).equals(site))
+                .limit(most)
+                .toList();
+    }
+
+    /** The canaries. A member without a hook or health check would pass whatever the version does, so it comes last. */
+    static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
+        return ordered(waiting, strategy, survey).stream()
+                .sorted(Comparator.comparing(member ->
+                        !Objects.requireNonNull(survey.reports().get(member)).is(Report.Flag.CHECKED)))
+                .limit(Math.min(count, Tickets.SIZE_MAX))
+                .toList();
+    }
+
+    /** Site by site, or else alternating between the sites, so that no wave takes down a whole site. */
+    private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
+        Map<String, Integer> counts = new TreeMap<>();
+        Map<String, Integer> ranks = new TreeMap<>();
+        members.forEach(member ->
+                ranks.put(member, strategy.bySite() ? 0 : counts.merge(survey.siteOf(member), 1, Integer::sum)));
+        return members.stream()
+                .sorted(Comparator.comparing((String member) -> ranks.getOrDefault(member, 0))
+                        .thenComparing(survey::siteOf))
+                .toList();
+    }
+
+    /** The waves of a rollout to the targets of a survey, if none of them fails. */
+    public static List<List<String>> all(Strategy strategy, Survey survey) {
+        Set<String> waiting = new TreeSet<>(survey.targets().keySet());
+        int size = strategy.waveSize(waiting.size());
+        List<List<String>> waves = new ArrayList<>();
+        while (!waiting.isEmpty()) {
+            List<String> wave = waves.isEmpty() && strategy.canary() > 0
+                    ? canaries(List.copyOf(waiting), strategy.canary(), strategy, survey)
+                    : next(List.copyOf(waiting), size, strategy, survey);
+            waves.add(wave);
+            wave.forEach(waiting::remove);
+        }
+        return waves;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The waves of a rollout so far.
+ *
+ * @param count the number of waves that have started
+ * @param sizes the sizes of the last {@value #SIZES_MAX} waves, oldest first
+ * @param open the members of the last wave, unless it is for everyone
+ * @param forEveryone whether the last wave admits all targets
+ * @param promoted whether the canary stage is over
+ * @param limit members that may switch at once outside a wave; 0 for no limit
+ */
+public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEveryone, boolean promoted, int limit) {
+    /** The number of waves whose sizes are retained. */
+    public static final int SIZES_MAX = 50;
+
+    public Waves {
+        sizes = List.copyOf(sizes);
+    }
+
+    static Waves none(int limit) {
+        return new Waves(0, List.of(), Tickets.NONE, false, false, limit);
+    }
+
+    Waves next(String salt, List<String> members, boolean everyone, int nextLimit) {
+        List<Integer> all = Stream.concat(sizes.stream(), Stream.of(members.size()))
+                .skip(sizes.size() == SIZES_MAX ? 1 : 0)
+                .toList();
+        return new Waves(
+                count + 1, all, everyone ? Tickets.NONE : Tickets.of(salt, members), everyone, promoted, nextLimit);
+    }
+
+    Waves closed() {
+        return new Waves(count, sizes, Tickets.NONE, false, promoted, limit);
+    }
+
+    Waves promote() {
+        return new Waves(count, sizes, open, forEveryone, true, limit);
+    }
+}

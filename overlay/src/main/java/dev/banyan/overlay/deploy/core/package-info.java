@@ -1,0 +1,11 @@
+/**
+ * The rules of deployments, as pure state machines.
+ *
+ * <p>{@link dev.banyan.overlay.deploy.core.Ledger} is the replicated state of one name. {@link dev.banyan.overlay.deploy.core.Driver} advances a
+ * rollout, {@link dev.banyan.overlay.deploy.core.Follower} converges one member, and {@link dev.banyan.overlay.deploy.core.Permits} paces the
+ * members that switch outside a wave. Must not be here: files, processes, signatures, clocks, threads.
+ */
+@NullMarked
+package dev.banyan.overlay.deploy.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,178 @@
+package dev.banyan.overlay.deploy.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.Cases;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+class DeploymentSimulationTest {
+    private static final int SEEDS = Cases.count("banyan.deployments", 10_000);
+
+    private static Strategy strategy(int canary, int batch) {
+        return new Strategy(
+                canary,
+                batch,
+                false,
+                Duration.ZERO,
+                false,
+                false,
+                new Strategy.Gate(Duration.ZERO, Duration.ofSeconds(2), 0, true, 50),
+                1);
+    }
+
+    private static DeploymentSimulation deployed(int seed, int size) {
+        DeploymentSimulation world = new DeploymentSimulation(seed, size);
+        assertThat(world.deploy(world.members.get(0), "good-old", strategy(0, 0), false))
+                .isTrue();
+        world.run(Duration.ofMinutes(1));
+        return world;
+    }
+
+    private static Generation head(SimulatedMember member) {
+        return member.ledger.head().orElseThrow();
+    }
+
+    private static void runUntil(DeploymentSimulation world, BooleanSupplier condition) {
+        for (int step = 0; !condition.getAsBoolean(); step++) {
+            assertThat(step).as("steps").isLessThan(10_000);
+            world.run(Duration.ofMillis(50));
+        }
+    }
+
+    @Test
+    void allTargetsConvergeAfterCrashesPartitionsAndCompetingCommands() {
+        int deployed = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            try {
+                DeploymentSimulation world = seed % 2 == 0 ? deployed(seed, 7) : new DeploymentSimulation(seed, 5);
+                for (int step = 0; step < 24; step++) {
+                    world.disturb();
+                    world.run(Duration.ofMillis(world.random.nextInt(step % 6 == 5 ? 45_000 : 8_000)));
+                }
+                world.heal();
+                deployed += world.assertConverged() ? 1 : 0;
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+        }
+        assertThat(deployed).as("runs that end with a deployed version").isGreaterThan(SEEDS / 2);
+    }
+
+    @Test
+    void aBadVersionReachesOnlyTheCanary() {
+        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+            DeploymentSimulation world = deployed(seed, 12);
+            world.deploy(world.members.get(0), "bad", strategy(1, 3), false);
+            world.run(Duration.ofMinutes(2));
+            assertThat(world.members)
+                    .filteredOn(member -> member.hookRuns.contains("bad"))
+                    .singleElement()
+                    .satisfies(canary -> assertThat(canary.hookRuns).containsExactly("good-old", "bad", "good-old"));
+            assertThat(world.assertConverged()).isTrue();
+        }
+    }
+
+    @Test
+    void aResumedRolloutSkipsNoMemberAndRepeatsNoHook() {
+        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+            DeploymentSimulation world = deployed(seed, 10);
+            SimulatedMember successor = world.members.get(1);
+            world.deploy(world.members.get(0), "good-new", strategy(1, 2), false);
+            runUntil(
+                    world,
+                    () -> head(successor).progress().waves().count() == 2
+                            && head(successor).intent().number() == 2);
+            world.members.get(0).crash();
+            world.connect();
+            world.run(Duration.ofSeconds(seed % 20));
+            world.command(successor, (commands, stamp) -> commands.resume(false));
+            world.run(Duration.ofMinutes(3));
+            assertThat(head(successor).phase()).isEqualTo(Progress.Phase.COMPLETE);
+            assertThat(world.members.subList(1, 10))
+                    .allSatisfy(member -> assertThat(member.hookRuns).containsExactly("good-old", "good-new"));
+        }
+    }
+
+    @Test
+    void aCanaryThatFallsSilentFailsTheRollout() {
+        DeploymentSimulation world = deployed(1, 6);
+        world.deploy(world.members.get(0), "good-new", strategy(1, 2), false);
+        runUntil(world, () -> world.members.stream().anyMatch(member -> !member.inWave.isEmpty()));
+        world.members.stream().filter(member -> !member.inWave.isEmpty()).forEach(SimulatedMember::crash);
+        world.run(Duration.ofMinutes(1));
+        assertThat(head(world.members.get(0)).phase()).isEqualTo(Progress.Phase.ABORTED);
+        assertThat(head(world.members.get(0)).progress().failures())
+                .singleElement()
+                .satisfies(failure -> assertThat(failure.detail()).contains("stopped responding"));
+        world.heal();
+        assertThat(world.assertConverged()).isTrue();
+    }
+
+    @Test
+    void aDeployerThatIsCutOffWaitsAndLosesToARollback() {
+        DeploymentSimulation world = deployed(2, 7);
+        SimulatedMember cutOff = world.members.get(1);
+        world.deploy(world.members.get(0), "good-second", strategy(0, 0), false);
+        world.run(Duration.ofMinutes(1));
+        cutOff.side = 1;
+        world.connect();
+        assertThat(world.deploy(cutOff, "good-third", strategy(0, 0), false)).isTrue();
+        world.run(Duration.ofMinutes(10));
+        assertThat(head(cutOff).phase()).isEqualTo(Progress.Phase.UNREACHABLE);
+        assertThat(world.deploy(cutOff, "good-fourth", strategy(0, 0), true)).isFalse();
+        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Optional.empty()));
+        world.heal();
+        world.assertConverged();
+        assertThat(cutOff.hookRuns).containsExactly("good-old", "good-second", "good-old");
+    }
+
+    @Test
+    void membersThatReturnTogetherCatchUpInBatches() {
+        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+            DeploymentSimulation world = deployed(seed, 14);
+            List<SimulatedMember> late = world.members.subList(8, 14);
+            late.forEach(SimulatedMember::crash);
+            world.deploy(world.members.get(0), "good-new", strategy(0, 2), false);
+            world.run(Duration.ofMinutes(2));
+            late.forEach(SimulatedMember::start);
+            world.connect();
+            runUntil(world, () -> {
+                assertThat(late)
+                        .filteredOn(member -> member.installed.orElseThrow().outcome() == Installed.Outcome.PENDING)
+                        .hasSizeLessThanOrEqualTo(2);
+                return late.stream().allMatch(member -> member.current.equals("good-new"));
+            });
+        }
+    }
+
+    @Test
+    void aMemberThatJoinsDuringARolloutGetsTheStableVersionFirst() {
+        DeploymentSimulation world = deployed(3, 5);
+        SimulatedMember operator = world.members.get(0);
+        world.deploy(operator, "good-new", strategy(1, 1), false);
+        world.command(operator, (commands, stamp) -> commands.pause());
+        SimulatedMember newcomer = world.join();
+        world.run(Duration.ofMinutes(1));
+        assertThat(newcomer.hookRuns).containsExactly("good-old");
+        world.heal();
+        assertThat(newcomer.hookRuns).containsExactly("good-old", "good-new");
+    }
+
+    @Test
+    void aRecordThatBecomesVoidDoesNotChangeWhatRuns() {
+        DeploymentSimulation world = deployed(4, 5);
+        world.deploy(world.members.get(1), "good-new", strategy(0, 0), false);
+        world.run(Duration.ofMinutes(1));
+        world.members.forEach(member -> member.records.remove("n01"));
+        world.members.forEach(SimulatedMember::merge);
+        world.run(Duration.ofMinutes(5));
+        assertThat(world.members.subList(1, 5)).allMatch(member -> member.current.equals("good-new"));
+        world.deploy(world.members.get(0), "good-fixed", strategy(1, 0), false);
+        world.run(Duration.ofMinutes(1));
+        assertThat(world.members.subList(1, 5)).allMatch(member -> member.current.equals("good-fixed"));
+    }
+}
