@@ -143,6 +143,11 @@ public interface Group {
         throw new UnsupportedOperationException("Group.rollback is not implemented");
     }
 
+    /** Returns the group's deployments. */
+    default Deployments deployments() {
+        throw new UnsupportedOperationException("Group.deployments is not implemented");
+    }
+
     /**
      * Downloads an HTTP or HTTPS URL through the group's shared pull-through cache. One member downloads the content
      * from the origin, and members that request it too receive it from each other while it arrives. It remains in

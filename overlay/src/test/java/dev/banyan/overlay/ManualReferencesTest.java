@@ -142,7 +142,8 @@ class ManualReferencesTest {
         return SETTING.matcher(text)
                 .results()
                 .map(MatchResult::group)
-                .filter(key -> !OTHER_NAMES.contains(key) && !known.hasPath(key) && !isInFreeFormSection(key, known))
+                .filter(key ->
+                        !OTHER_NAMES.contains(key) && !known.hasPathOrNull(key) && !isInFreeFormSection(key, known))
                 .toList();
     }
 

@@ -31,10 +31,15 @@ public record Declaration(String linkAddress, List<String> senders) {
     }
 
     /** Returns the declaration for the section {@code banyan.receive}. */
-    public static Declaration of(String linkAddress, Section receive) {
+    public static Declaration of(String linkAddress, Section banyan) {
+        Section receive = banyan.section("receive");
         return new Declaration(
                 linkAddress,
-                Stream.concat(receive.texts("hook-from").stream(), receive.texts("from").stream())
+                Stream.of(
+                                receive.texts("hook-from"),
+                                receive.texts("from"),
+                                banyan.has("deploy.from") ? banyan.texts("deploy.from") : List.<String>of())
+                        .flatMap(List::stream)
                         .toList());
     }
 

@@ -19,6 +19,7 @@ public sealed interface EnrolResponse {
      * @param seedNodes control addresses for a core node
      * @param edgeSeeds link addresses for an edge node
      * @param issuerTime the issuer's clock
+     * @param deployers the default of {@code banyan.deploy.from}, as the token names it
      */
     record Granted(
             List<X509Certificate> chain,
@@ -26,7 +27,8 @@ public sealed interface EnrolResponse {
             String cluster,
             List<String> seedNodes,
             List<String> edgeSeeds,
-            Instant issuerTime)
+            Instant issuerTime,
+            List<String> deployers)
             implements EnrolResponse {
         public Granted {
             if (chain.isEmpty() || trusted.isEmpty()) {
@@ -63,7 +65,8 @@ public sealed interface EnrolResponse {
                     .text(granted.cluster())
                     .texts(granted.seedNodes())
                     .texts(granted.edgeSeeds())
-                    .number(granted.issuerTime().toEpochMilli());
+                    .number(granted.issuerTime().toEpochMilli())
+                    .texts(granted.deployers());
         } else if (this instanceof Refused refused) {
             out.flag(false).text(refused.cause().name()).text(refused.text());
         }
@@ -82,7 +85,8 @@ public sealed interface EnrolResponse {
                         in.text(),
                         in.texts(max),
                         in.texts(max),
-                        Instant.ofEpochMilli(in.number()))
+                        Instant.ofEpochMilli(in.number()),
+                        in.hasMore() ? in.texts(max) : List.of())
                 : new Refused(Cause.valueOf(in.text()), in.text());
     }
 }

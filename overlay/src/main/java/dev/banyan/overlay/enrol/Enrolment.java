@@ -80,6 +80,15 @@ public final class Enrolment {
         Config completed = withDefaults(
                 withHosts(config, enrolment.getStringList("edge-seeds")),
                 enrolment.root().unwrapped());
+        try {
+            List<String> deployers = identity.deployers(banyan);
+            if (!deployers.isEmpty()) {
+                completed =
+                        completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
+            }
+        } catch (IOException e) {
+            throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
+        }
         SecuritySettings.Files files = identity.files();
         return withDefaults(
                 completed,
@@ -155,7 +164,7 @@ public final class Enrolment {
     private static Declaration declaration(Section banyan) {
         ListenSettings link = ListenSettings.from(banyan.section("link"));
         boolean isKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
-        return Declaration.of(isKnown ? link.advertised(link.port()) : "", banyan.section("receive"));
+        return Declaration.of(isKnown ? link.advertised(link.port()) : "", banyan);
     }
 
     /** An unreadable file is reported when TLS starts. */

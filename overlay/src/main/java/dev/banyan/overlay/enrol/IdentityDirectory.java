@@ -12,6 +12,7 @@ import dev.banyan.overlay.security.SecretFiles.Content;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  */
 public record IdentityDirectory(Path path) {
     private static final int FORMAT = 1;
+    private static final String DEPLOYERS = "deployers.conf";
 
     /** The identity in that state directory. */
     public static IdentityDirectory in(Path stateDirectory) {
@@ -119,6 +121,7 @@ public record IdentityDirectory(Path path) {
                 path,
                 List.of(
                         content("enrolment.conf", settings),
+                        content(DEPLOYERS, Map.of("from", granted.deployers())),
                         Content.of(files().trusted(), granted.trusted()),
                         Content.of(files().certificate(), granted.chain())));
     }
@@ -179,5 +182,18 @@ public record IdentityDirectory(Path path) {
         } catch (ConfigException e) {
             throw new IOException("cannot read " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * The nodes that the join token named for {@code banyan.deploy.from}.
+     *
+     * @return empty if the configuration sets that key or {@code hook-from}, because the machine's own policy comes first
+     */
+    public List<String> deployers(Section banyan) throws IOException {
+        boolean hasOwnPolicy =
+                banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty();
+        return hasOwnPolicy
+                ? List.of()
+                : read(DEPLOYERS).map(config -> config.getStringList("from")).orElse(List.of());
     }
 }

@@ -18,6 +18,21 @@ final class HookProcess {
     /** Of what is there when the program has ended: another one that it has left may go on writing. */
     private static final int REST_PARTS_MAX = 64;
 
+    /** The two kinds of program, as messages name them. */
+    enum Role {
+        HOOK("the hook", " (banyan.receive.hook-timeout)"),
+        HEALTH_CHECK("the health check", "");
+
+        private final String text;
+        private final String timeoutSetting;
+
+        Role(String text, String timeoutSetting) {
+            this.text = text;
+            this.timeoutSetting = timeoutSetting;
+        }
+    }
+
+    private final Role role;
     private final List<String> command;
     private final Map<String, String> environment;
     private final Duration timeout;
@@ -26,7 +41,8 @@ final class HookProcess {
     private volatile boolean abandoned;
 
     /** @param environment besides that of the node; has {@link HookProcesses#VARIABLE} */
-    HookProcess(List<String> command, Map<String, String> environment, Duration timeout) {
+    HookProcess(Role role, List<String> command, Map<String, String> environment, Duration timeout) {
+        this.role = role;
         this.command = command;
         this.environment = environment;
         this.timeout = timeout;
@@ -52,7 +68,8 @@ final class HookProcess {
             process = builder.start();
             process.getOutputStream().close();
         } catch (IOException e) {
-            return Optional.of(HookRun.failed("cannot start the hook: " + e.getMessage() + advice(e), List.of()));
+            return Optional.of(
+                    HookRun.failed("cannot start " + role.text + ": " + e.getMessage() + advice(e), List.of()));
         }
         long startedNanos = System.nanoTime();
         try (InputStream written = process.getInputStream()) {
@@ -68,8 +85,7 @@ final class HookProcess {
                 if (System.nanoTime() - startedNanos > timeout.toNanos()) {
                     end(process);
                     return Optional.of(HookRun.failed(
-                            "timed out after " + Durations.text(timeout) + " (banyan.receive.hook-timeout)",
-                            output.lines()));
+                            "timed out after " + Durations.text(timeout) + role.timeoutSetting, output.lines()));
                 }
                 if (!wrote && process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
                     readRest(written);
@@ -78,7 +94,8 @@ final class HookProcess {
             }
         } catch (IOException e) {
             end(process);
-            return Optional.of(HookRun.failed("cannot read the output of the hook: " + e.getMessage(), output.lines()));
+            return Optional.of(
+                    HookRun.failed("cannot read the output of " + role.text + ": " + e.getMessage(), output.lines()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             end(process);

@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
-/** Finds out whether the system would start the program of a hook, without starting it. */
+/** Checks that the hook and the health check are executable, without starting them. */
 public final class HookProgram {
-    private static final String KEY = "hook";
+
     /** Beyond that the system reads no first line either. */
     private static final int FIRST_LINE_MAX = 255;
 
@@ -24,12 +25,16 @@ public final class HookProgram {
      * @param receive the section {@code banyan.receive}, whose key the error names
      */
     public static void check(Section receive) {
-        HookSettings settings = HookSettings.from(receive);
-        if (!settings.command().isEmpty()) {
-            String name = settings.command().get(0);
+        check(receive, "hook", HookSettings.from(receive).command());
+        check(receive, "health-check", HookSettings.command(receive, "health-check"));
+    }
+
+    private static void check(Section receive, String key, List<String> command) {
+        if (!command.isEmpty()) {
+            String name = command.get(0);
             whyNot(name).ifPresent(why -> {
                 throw receive.unavailable(
-                        KEY, "must begin with a program that this user can execute, was '" + name + "': " + why);
+                        key, "must begin with a program that this user can execute, was '" + name + "': " + why);
             });
         }
     }

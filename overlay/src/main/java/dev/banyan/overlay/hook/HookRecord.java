@@ -1,7 +1,6 @@
 package dev.banyan.overlay.hook;
 
 import dev.banyan.overlay.bulk.transfer.HookRun;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,19 +31,14 @@ record HookRecord(
         Optional<HookRun> result) {
     static final int FORMAT = 1;
 
+    /** Precedes the ID of a deployment's run in {@link #transfer}. No node name contains a colon. */
+    static final String DEPLOYMENT = "deployment:";
+
     /** @param what is about to get the name */
-    static HookRecord owed(TransferHeader header, Path target, Path what, String version, boolean wasThere)
+    static HookRecord owed(String transfer, String source, Path target, Path what, String version, boolean wasThere)
             throws IOException {
         return new HookRecord(
-                FORMAT,
-                target.toString(),
-                header.id().toString(),
-                header.source().name(),
-                version,
-                inode(what),
-                wasThere,
-                "",
-                Optional.empty());
+                FORMAT, target.toString(), transfer, source, version, inode(what), wasThere, "", Optional.empty());
     }
 
     HookRecord begun(String newRun) {

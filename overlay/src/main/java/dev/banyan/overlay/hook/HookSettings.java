@@ -20,10 +20,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
 
     /** Reads the section {@code banyan.receive}. */
     public static HookSettings from(Section receive) {
-        List<String> command = receive.texts("hook");
-        if (!command.isEmpty() && command.get(0).isBlank()) {
-            throw receive.bad("hook", "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
-        }
+        List<String> command = command(receive, "hook");
         List<String> from = receive.texts("hook-from");
         for (String name : from) {
             if (!Names.NODE.matcher(name).matches()) {
@@ -42,5 +39,14 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
     /** Whether anything starts it. */
     public boolean isUsed() {
         return !command.isEmpty() && !from.isEmpty();
+    }
+
+    /** Reads a program and its arguments; empty for none. */
+    public static List<String> command(Section receive, String key) {
+        List<String> command = receive.texts(key);
+        if (!command.isEmpty() && command.get(0).isBlank()) {
+            throw receive.bad(key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
+        }
+        return command;
     }
 }

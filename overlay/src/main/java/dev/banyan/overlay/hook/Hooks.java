@@ -50,6 +50,9 @@ public final class Hooks implements AutoCloseable {
     /** More than it takes to end a program that does not heed SIGTERM. */
     private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
+    /** The time limit for one run of a health check. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+
     private final HookSettings settings;
     private final HookRecords notes;
     private final BiConsumer<Path, String> succeeded;
@@ -139,7 +142,10 @@ public final class Hooks implements AutoCloseable {
             if (!note.run().isEmpty()) {
                 HookProcesses.end(note.run(), Stream.empty());
             }
-            if (note.hasItsName() && settings.isStartedBy(note.source())) {
+            if (note.transfer().startsWith(HookRecord.DEPLOYMENT)) {
+                // The deployment runs it again, unless it has been aborted meanwhile.
+                notes.remove(note);
+            } else if (note.hasItsName() && settings.isStartedBy(note.source())) {
                 arrive(new Job(note, how -> {}));
             } else {
                 LOG.warn(
@@ -174,8 +180,13 @@ public final class Hooks implements AutoCloseable {
      */
     public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
             throws StoreException {
+        return owe(header.id().toString(), header.source().name(), target, what, version, wasThere);
+    }
+
+    private Owed owe(String transfer, String source, Path target, Path what, String version, boolean wasThere)
+            throws StoreException {
         try {
-            HookRecord note = HookRecord.owed(header, target, what, version, wasThere);
+            HookRecord note = HookRecord.owed(transfer, source, target, what, version, wasThere);
             Optional<HookRecord> known =
                     notes.find(note.target(), note.transfer()).filter(earlier -> earlier.inode() == note.inode());
             if (known.isEmpty()) {
@@ -185,6 +196,36 @@ public final class Hooks implements AutoCloseable {
         } catch (IOException e) {
             throw StoreException.of("record the pending hook for", target, e);
         }
+    }
+
+    /**
+     * Runs the hook for a deployed version that is current, unless that run has a recorded result. Blocks briefly.
+     *
+     * @param run identifies the run across restarts
+     * @param what the directory or file to which the name points
+     * @param told as for {@link #run}
+     */
+    public void runDeployed(String run, String source, Path target, Path what, String version, Consumer<HookRun> told)
+            throws StoreException {
+        run(owe(HookRecord.DEPLOYMENT + run, source, target, what, version, false), told);
+    }
+
+    /**
+     * Runs a health check once, with the environment of the hook.
+     *
+     * @param told receives the result, unless the node stops first; must not block
+     */
+    public void check(List<String> command, String source, Path target, String version, Consumer<HookRun> told) {
+        runs.execute(() -> {
+            try {
+                Map<String, String> environment =
+                        environment(target, version, source, UUID.randomUUID().toString());
+                execute(new HookProcess(HookProcess.Role.HEALTH_CHECK, command, environment, CHECK_TIMEOUT))
+                        .ifPresent(told);
+            } catch (IOException e) {
+                told.accept(HookRun.failed("the health check did not run: " + e, List.of()));
+            }
+        });
     }
 
     /** It did not get its name. */
@@ -278,23 +319,31 @@ public final class Hooks implements AutoCloseable {
             notes.write(note.begun(run));
             // What has worked before is undone by this run, perhaps.
             removeOthersThatHaveEnded(note);
-            HookProcess process = new HookProcess(settings.command(), environment(note, run), settings.timeout());
-            running.add(process);
-            if (stopping) {
-                process.stop();
-            }
+            HookProcess process = new HookProcess(
+                    HookProcess.Role.HOOK,
+                    settings.command(),
+                    environment(note.path(), note.version(), note.source(), run),
+                    settings.timeout());
             LOG.info("running the hook for {} from {}", note.target(), note.source());
-            try {
-                Optional<HookRun> result = process.run();
-                result.ifPresent(how -> log(note, how));
-                return result;
-            } finally {
-                running.remove(process);
-            }
+            Optional<HookRun> result = execute(process);
+            result.ifPresent(how -> log(note, how));
+            return result;
         } catch (IOException e) {
             HookRun failure = HookRun.failed("the hook did not run: " + e, List.of());
             log(note, failure);
             return Optional.of(failure);
+        }
+    }
+
+    private Optional<HookRun> execute(HookProcess process) {
+        running.add(process);
+        if (stopping) {
+            process.stop();
+        }
+        try {
+            return process.run();
+        } finally {
+            running.remove(process);
         }
     }
 
@@ -316,16 +365,17 @@ public final class Hooks implements AutoCloseable {
                 .findFirst();
     }
 
-    private static Map<String, String> environment(HookRecord note, String run) throws IOException {
+    private static Map<String, String> environment(Path target, String version, String source, String run)
+            throws IOException {
         return Map.of(
                 "BANYAN_NAME",
-                String.valueOf(note.path().getFileName()),
+                String.valueOf(target.getFileName()),
                 "BANYAN_PATH",
-                note.target(),
+                target.toString(),
                 "BANYAN_DIGEST",
-                note.version().isEmpty() ? digest(note.path()) : note.version(),
+                version.isEmpty() ? digest(target) : version,
                 "BANYAN_SOURCE",
-                note.source(),
+                source,
                 HookProcesses.VARIABLE,
                 run);
     }

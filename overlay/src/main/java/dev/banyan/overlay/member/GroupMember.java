@@ -23,6 +23,7 @@ import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupContext;
@@ -83,6 +84,7 @@ public final class GroupMember implements Group {
     private final MemberSites sites;
     private final TrafficSurvey traffic;
     private final Topics topics;
+    private final DeploymentService deployments;
     private final CompletionStage<Group> joined;
 
     private volatile long upLimitBitsPerSecond;
@@ -127,6 +129,19 @@ public final class GroupMember implements Group {
                 state.questions(), history, () -> members.all().size());
         this.topics = new Topics(
                 name, new CurrentStreams(() -> session().streams()), settings.topic(), host.nanoClock(), addressees);
+        this.deployments = new DeploymentService(new DeploymentService.Wiring(
+                new GroupDeployHost(this, labels),
+                services.deployments(),
+                state.questions(),
+                storage,
+                releases.supply(),
+                services.stateDirectory()));
+        events.onEvent(event -> {
+            if (event instanceof OverlayEvent.ParentChanged changed
+                    && changed.to().isEmpty()) {
+                deployments.becameRoot();
+            }
+        });
         this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
     }
 
@@ -144,6 +159,7 @@ public final class GroupMember implements Group {
             ControlChannel control,
             ControlSystem system) {
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
+        member.deployments.start(member.lifecycle.placed());
         member.lifecycle.start(system);
         return member;
     }
@@ -211,6 +227,7 @@ public final class GroupMember implements Group {
     }
 
     private void closeStreams() {
+        deployments.stop();
         history.close();
         events.close();
     }
@@ -286,6 +303,7 @@ public final class GroupMember implements Group {
     /** Replaces this member's labels. */
     public void relabel(SortedMap<String, String> changed) {
         labels.write(changed);
+        deployments.memberChanged();
     }
 
     /** The live members whose labels this node has received. */
@@ -384,8 +402,14 @@ public final class GroupMember implements Group {
     }
 
     @Override
+    public DeploymentService deployments() {
+        return deployments;
+    }
+
+    @Override
     public void receiveInto(Path directory) {
         storage.receiveInto(directory);
+        deployments.memberChanged();
     }
 
     @Override

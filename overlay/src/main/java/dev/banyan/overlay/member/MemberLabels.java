@@ -22,6 +22,8 @@ final class MemberLabels {
     /** This member's labels, each as {@code role=web}. */
     private volatile Set<String> own = Set.of();
 
+    private volatile Map<String, String> ownByName = Map.of();
+
     MemberLabels(Tables tables) {
         this.table = tables.reserved(TABLE, TopicCodec.text());
     }
@@ -30,7 +32,13 @@ final class MemberLabels {
     void write(SortedMap<String, String> labels) {
         String text = LabelText.encode(labels);
         own = Set.copyOf(text.lines().toList());
+        ownByName = Map.copyOf(labels);
         table.put(text);
+    }
+
+    /** This member's labels. */
+    Map<String, String> own() {
+        return ownByName;
     }
 
     /** Whether this member has a label, given as {@code role=web}. */

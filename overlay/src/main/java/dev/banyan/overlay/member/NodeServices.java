@@ -1,6 +1,7 @@
 package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.deploy.DeploymentRecords;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.release.ReceivedDirectories;
@@ -8,6 +9,8 @@ import dev.banyan.overlay.release.ReceivedFiles;
 import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.overlay.transfers.TransferFactory;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,4 +27,6 @@ public record NodeServices(
         Hooks hooks,
         DiskPool disk,
         FetchResources fetch,
-        SourcePolicy sources) {}
+        SourcePolicy sources,
+        DeploymentRecords deployments,
+        Optional<Path> stateDirectory) {}

@@ -61,6 +61,10 @@ public final class Exposure {
             throw banyan.section("receive")
                     .bad("hook-from", NAMES + ", was " + settings.hook().from());
         }
+        if (settings.deploy().runsPrograms() && !insecure && !encrypted) {
+            throw banyan.section("deploy")
+                    .bad("from", NAMES + ", was " + settings.deploy().from());
+        }
         Section artery = banyan.section("pekko.remote.artery");
         refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
         if (encrypted) {
@@ -154,7 +158,7 @@ public final class Exposure {
                     "node {} is a core node and ignores banyan.edge-seeds; set banyan.role = edge to join through them",
                     settings.name());
         }
-        if (!settings.hook().command().isEmpty() && !settings.hook().isUsed()) {
+        if (!settings.hook().command().isEmpty() && !settings.runsHook()) {
             LOG.warn(
                     "node {}: banyan.receive.hook never runs, because banyan.receive.hook-from is empty",
                     settings.name());

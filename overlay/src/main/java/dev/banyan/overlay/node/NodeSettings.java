@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.deploy.DeploySettings;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupSettings;
@@ -54,6 +55,7 @@ public record NodeSettings(
         String logLevel,
         HookSettings hook,
         SourceSettings sources,
+        DeploySettings deploy,
         Duration closeTimeout,
         Duration localPause,
         LinkSettings link,
@@ -98,6 +100,7 @@ public record NodeSettings(
                 logLevel(banyan),
                 HookSettings.from(banyan.section("receive")),
                 SourceSettings.from(banyan.section("receive")),
+                DeploySettings.from(banyan),
                 banyan.positiveDuration("close-timeout", Duration.ofSeconds(10)),
                 // Shorter: more is forgiven on a busy machine, and a neighbour that is really lost is given up
                 // later there. Longer: the node's own pauses are taken for failures of its neighbours.
@@ -119,12 +122,17 @@ public record NodeSettings(
                             "require-signature",
                             "must be off without certificates, was on; set banyan.security.certificate, key and trusted");
         }
-        if (settings.hook().isUsed() && settings.stateDirectory().isEmpty()) {
+        if (settings.runsHook() && settings.stateDirectory().isEmpty()) {
             throw banyan.bad(
                     "state-directory",
                     "must be set when banyan.receive.hook is used, was ''; the node records pending hooks there");
         }
         return settings;
+    }
+
+    /** Whether a transfer or a deployment can start the hook. */
+    boolean runsHook() {
+        return hook.isUsed() || (deploy.hasHook() && deploy.runsPrograms());
     }
 
     private static String nodeName(Section banyan) {

@@ -113,7 +113,11 @@ public final class NodeTrust {
         this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
         this.declaration = new Declaration(
                 wiring.linkAddress(),
-                Stream.concat(settings.hook().from().stream(), settings.sources().from().stream())
+                Stream.of(
+                                settings.hook().from(),
+                                settings.sources().from(),
+                                settings.deploy().from())
+                        .flatMap(List::stream)
                         .toList());
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
         records.start(new Events());

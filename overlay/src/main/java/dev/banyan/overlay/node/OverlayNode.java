@@ -11,6 +11,7 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.deploy.DeploymentRecords;
 import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.Callbacks;
@@ -200,7 +201,9 @@ public final class OverlayNode implements Overlay {
                         settings.cluster(),
                         tls,
                         settings.stateDirectory().map(path -> path.resolve("signed")),
-                        InstantSource.system()));
+                        InstantSource.system()),
+                new DeploymentRecords(settings.name(), settings.deploy(), trust.records(), records),
+                settings.stateDirectory());
     }
 
     private LinkService startLinks(Optional<EnrolmentPort> enrolment) {
@@ -646,6 +649,7 @@ public final class OverlayNode implements Overlay {
             return;
         }
         control.beginStop();
+        stopDeployments();
         // First, so that senders hear of it.
         hooks.close();
         await(
@@ -675,6 +679,7 @@ public final class OverlayNode implements Overlay {
         }
         groups.values().forEach(GroupMember::cut);
         control.beginStop();
+        stopDeployments();
         hooks.abandon();
         mail.stop();
         links.reset();
@@ -683,6 +688,12 @@ public final class OverlayNode implements Overlay {
         links.abort();
         stopThreads();
         finished.complete(Done.getInstance());
+    }
+
+    /** Before the hooks stop, so that an interrupted hook does not count as failed. */
+    private void stopDeployments() {
+        groups.values().forEach(group -> group.deployments().stop());
+        groups.values().forEach(group -> group.deployments().awaitStop());
     }
 
     private void stopThreads() {

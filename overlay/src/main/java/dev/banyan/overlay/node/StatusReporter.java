@@ -123,7 +123,8 @@ final class StatusReporter {
                 certificate().orElse(null),
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
                 countByRole(group.roles().values()),
-                site(group));
+                site(group),
+                group.deployments().summary());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

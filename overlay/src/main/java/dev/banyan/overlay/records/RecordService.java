@@ -34,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -85,6 +86,7 @@ public final class RecordService implements SideChannel {
 
     private volatile @Nullable Listener listener;
     private volatile boolean stopped;
+    private volatile BiConsumer<RecordId, Optional<DurableRecord>> watcher = (id, record) -> {};
 
     /**
      * Creates the service.
@@ -132,7 +134,13 @@ public final class RecordService implements SideChannel {
         links.attach(this);
     }
 
-    private boolean isValid(DurableRecord record) {
+    /** Sets the receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
+    public void watch(BiConsumer<RecordId, Optional<DurableRecord>> changes) {
+        watcher = changes;
+    }
+
+    /** Whether a node that has only the CAs that are trusted now would accept the record. Takes about a millisecond. */
+    public boolean isValid(DurableRecord record) {
         return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
                 .orElse(!record.id().isOfAuthority());
     }
@@ -294,6 +302,7 @@ public final class RecordService implements SideChannel {
                         record,
                         e.getMessage());
             }
+            watcher.accept(record.id(), Optional.of(record));
             Optional.ofNullable(listener).ifPresent(events -> events.stored(record, cutsTree));
         }
 
@@ -312,6 +321,7 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void delete(RecordId id) {
+            watcher.accept(id, Optional.empty());
             try {
                 if (files.isPresent()) {
                     files.get().delete(id);

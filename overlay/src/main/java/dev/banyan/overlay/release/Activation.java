@@ -1,6 +1,7 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.release.core.VersionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,5 +33,8 @@ public record Activation(
     public interface Listener {
         /** Takes note of the change, or throws to prevent it. */
         void activating(Activation activation) throws StoreException;
+
+        /** Is told of a copy that is about to be stored without becoming current, and throws to prevent that. */
+        default void storing(VersionId version) throws StoreException {}
     }
 }

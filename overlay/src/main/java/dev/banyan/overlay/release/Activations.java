@@ -76,6 +76,7 @@ record Activations(
 
     /** Stores a copy that has just arrived, without making it current. */
     StoredVersion store(Path holder, VersionMetadata metadata) throws IOException {
+        listener.storing(metadata.id());
         versions.identify(metadata.version());
         synchronized (versions.lock()) {
             versions.requireName();

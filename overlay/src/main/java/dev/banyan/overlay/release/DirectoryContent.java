@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The stream of a directory, read from its manifest and its files. Reading fails if the size or modification time of a file no longer
@@ -40,6 +41,11 @@ final class DirectoryContent implements SourceContent {
     private final ManifestIndex index;
     private final FileOpener opener;
     private final Keeping keeping;
+
+    /** Finds the file of a relative path in the manifest. */
+    private UnaryOperator<Path> locator;
+
+    private boolean checksTimes = true;
 
     /** What happens when a directory that was received before is what was sent again. */
     @FunctionalInterface
@@ -61,6 +67,14 @@ final class DirectoryContent implements SourceContent {
         this.opener = opener;
         this.keeping = keeping;
         this.index = index;
+        this.locator = root::resolve;
+    }
+
+    /** Sets where the files are, and whether a changed modification time fails a read. Call before the first read. */
+    DirectoryContent located(UnaryOperator<Path> files, boolean withTimes) {
+        locator = files;
+        checksTimes = withTimes;
+        return this;
     }
 
     private static ManifestReader.Bytes bytesOf(FileChannel manifest) {
@@ -137,7 +151,7 @@ final class DirectoryContent implements SourceContent {
     }
 
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
-        Path path = root.resolve(RawNames.toPath(file.path()));
+        Path path = locator.apply(RawNames.toPath(file.path()));
         try (FileChannel channel = opener.open(path, READ)) {
             try {
                 Positional.read(channel, position, length, into);
@@ -155,7 +169,7 @@ final class DirectoryContent implements SourceContent {
         if (now.size() != file.sizeBytes()) {
             throw changed(file, "its size changed from " + file.sizeBytes() + " to " + now.size() + " bytes");
         }
-        if (!isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
+        if (checksTimes && !isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
             throw changed(file, "it was modified at " + now.lastModifiedTime());
         }
     }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Writes the manifest of a directory as it is now. Names are sorted, so the same directory has the same manifest. */
 final class DirectoryScan {
     private static final int SPECIAL_BITS = 06000;
+
+    private static final int OPEN_TO_ALL = 0755;
     /** Excluded paths that are remembered, to find links to them. */
     private static final int EXCLUDED_MAX = 10_000;
 
@@ -104,6 +106,16 @@ final class DirectoryScan {
         } catch (IOException e) {
             throw StoreException.of("read the directory", root, e);
         }
+    }
+
+    /** Writes the manifest of a directory that contains only this regular file. */
+    static Found ofFile(Path file, boolean withOwners, FileChannel manifest) throws IOException {
+        ManifestWriter writer = new ManifestWriter(manifest);
+        DirectoryScan scan = new DirectoryScan(file, withOwners, writer);
+        FileStatus facts = FileStatus.of(file);
+        writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, facts.modified(), 0, "", "", ""));
+        scan.addFile(file, RawNames.of(file), facts);
+        return new Found(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
     }
 
     private void enter(Path directory, String path, Selection outer) throws IOException {

@@ -103,6 +103,6 @@ final class Integrity {
     }
 
     private Path pathOf(String raw) {
-        return version.files().resolve(RawNames.toPath(raw));
+        return new SharedPaths(version.directory()).original(RawNames.toPath(raw));
     }
 }

@@ -45,6 +45,8 @@ record Pruning(InstantSource clock, Executor disk) {
         for (Version version : versions.history().surplus()) {
             surplus.add(versions.get(version.number()));
         }
+        List<Integer> pinned = versions.pinned();
+        surplus.removeIf(version -> pinned.contains(version.number()));
         surplus.sort(Comparator.comparing(StoredVersion::lastUse));
         if (surplus.isEmpty()) {
             return Optional.empty();

@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.hook.Hooks;
+import dev.banyan.overlay.release.core.VersionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     private volatile Hooks.@Nullable Owed hook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
+    private volatile Optional<String> requiredContent = Optional.empty();
 
     /** @param isAuthentic whether the transfer may start a hook; a repeated release is reported before its signature is verified */
     public ReceiveCompletion(Hooks hooks, TransferHeader header, BooleanSupplier isAuthentic) {
@@ -35,6 +37,22 @@ public final class ReceiveCompletion implements Activation.Listener {
     /** This is a single file that this member stores. Call before the transfer runs. */
     public void delivers(ReceivedFiles.Delivery file) {
         delivery = file;
+    }
+
+    /** The version may be stored only if it has this content ID. Call before the transfer runs. */
+    public void requires(Optional<String> contentId) {
+        requiredContent = contentId;
+    }
+
+    @Override
+    public void storing(VersionId version) throws StoreException {
+        if (requiredContent
+                .filter(required -> !required.equals(version.content()))
+                .isPresent()) {
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "the copy from " + header.source().name() + " differs from the deployed version");
+        }
     }
 
     /** Decides whether the file may take its name. */

@@ -75,6 +75,24 @@ public final class ReceivedDirectories implements DirectoryStore {
         return name + "@" + version.text().substring(0, SUPPLY_DIGITS);
     }
 
+    /** The versions of a deployed name. */
+    public DeployedName deployed(Path receiveDirectory, String name) {
+        return new DeployedName(
+                new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener),
+                opener,
+                clock,
+                pruning);
+    }
+
+    @Override
+    public Path nameOf(Path target, TransferHeader header) {
+        String name = header.fileName();
+        int end = name.length() - SUPPLY_DIGITS - 1;
+        return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
+                ? target.resolveSibling(name.substring(0, end))
+                : target;
+    }
+
     private Activations activations(Path target, TransferHeader header) {
         return new Activations(new Versions(target, opener), header, listener, opener, clock);
     }
@@ -353,12 +371,12 @@ public final class ReceivedDirectories implements DirectoryStore {
         /** Recovers the name of the directory from the {@link #supplyName}. */
         @Override
         public Activations activations() throws StoreException {
-            String name = header.fileName();
-            int end = name.length() - SUPPLY_DIGITS - 1;
-            if (end < 1 || name.charAt(end) != '@') {
-                throw new StoreException(Kind.NAME_REFUSED, name + " does not name a version of a directory");
+            Path name = nameOf(target, header);
+            if (name.equals(target)) {
+                throw new StoreException(
+                        Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
             }
-            return ReceivedDirectories.this.activations(target.resolveSibling(name.substring(0, end)), header);
+            return ReceivedDirectories.this.activations(name, header);
         }
 
         @Override

@@ -5,7 +5,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import java.util.List;
 
-/** Starts the transfers that rollbacks need. Any thread. */
+/** Starts the transfers that rollbacks and deployments need. Any thread. */
 public interface ReleaseSender {
     /**
      * Announces the rollback of a directory.
@@ -15,6 +15,6 @@ public interface ReleaseSender {
      */
     Transfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes);
 
-    /** Sends a stored version to a member that needs it for a rollback. */
-    Transfer supply(String fileName, SentDirectory version, String member);
+    /** Sends a stored version to members that need it for a rollback or a deployment. It is not offered to others afterwards. */
+    Transfer supply(String fileName, SentDirectory version, List<String> members);
 }

@@ -222,8 +222,9 @@ public final class Releases {
      */
     public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
         Path directory = storage.directory().orElse(null);
-        if (directory == null) {
-            result.accept(new MemberState.Failed(ReceiveStorage.NO_DIRECTORY));
+        Optional<String> refusal = storage.refusal(rollback.fileName());
+        if (directory == null || refusal.isPresent()) {
+            result.accept(new MemberState.Failed(refusal.orElse(ReceiveStorage.NO_DIRECTORY)));
             return;
         }
         ReceiveCompletion arrival = new ReceiveCompletion(storage.hooks(), rollback, () -> true);

@@ -4,9 +4,11 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.release.core.Version;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -16,6 +18,12 @@ import java.util.Set;
  * @param lastUse when it arrived or stopped being current
  */
 record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
+    /** Contains the name of the only file, if the version was deployed as a single file. */
+    private static final String FILE = "file";
+
+    /** Describes a modification that a verification has found. */
+    private static final String MODIFIED = "modified";
+
     Path files() {
         return Versions.filesIn(directory);
     }
@@ -30,10 +38,51 @@ record StoredVersion(int number, Path directory, VersionMetadata metadata, Insta
 
     /** The stream in which it arrived; the caller closes it. */
     DirectoryContent open(FileOpener opener, DirectoryContent.Keeping keeping) throws IOException {
-        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping);
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping)
+                .located(new SharedPaths(directory)::original, true);
     }
 
     DirectoryContent open(FileOpener opener) throws IOException {
         return open(opener, () -> {});
+    }
+
+    /** The stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
+    DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
+        return open(opener).located(new SharedPaths(directory)::original, false);
+    }
+
+    /** The directory or file to which the name points while this version is current. */
+    Path linkTarget() throws IOException {
+        return Files.exists(directory.resolve(FILE))
+                ? files().resolve(JsonFile.read(directory.resolve(FILE), String.class))
+                : files();
+    }
+
+    /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */
+    void exposeFile(String name) throws IOException {
+        mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+    }
+
+    /** The modification that the last verification has found. */
+    Optional<String> modification() {
+        try {
+            return Files.exists(directory.resolve(MODIFIED))
+                    ? Optional.of(JsonFile.read(directory.resolve(MODIFIED), String.class))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("its files were modified");
+        }
+    }
+
+    void recordModification(Optional<String> description) throws IOException {
+        mark(MODIFIED, description);
+    }
+
+    private void mark(String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            JsonFile.write(directory.resolve(name), text.get());
+        } else {
+            Files.deleteIfExists(directory.resolve(name));
+        }
     }
 }

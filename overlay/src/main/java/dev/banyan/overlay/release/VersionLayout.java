@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * NAME                            link to the current version: NAME.versions/2/files
  * NAME.versions/banyan-state      {@link State}; also marks the directory as Banyan's
+ * NAME.versions/banyan-deployment {@link DeploymentFile}, if the name is deployed
  * NAME.versions/2/files           the directory as it was sent
  * NAME.versions/2/table           its names, modes, times and links
  * NAME.versions/2/about           {@link VersionMetadata}
@@ -39,6 +40,7 @@ final class VersionLayout {
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionLayout.class);
     private static final String STATE = "banyan-state";
+    private static final String DEPLOYMENT = "banyan-deployment";
     private static final Pattern OTHER_THAN_NEW_STATE =
             Pattern.compile("(?!" + Pattern.quote(STATE + JsonFile.NEW) + "$).*", Pattern.DOTALL);
 
@@ -164,6 +166,11 @@ final class VersionLayout {
         JsonFile.write(createHome().resolve(STATE), state);
     }
 
+    /** The file of the name's {@link DeploymentFile}, which need not exist. */
+    Path deploymentFile() throws IOException {
+        return home().resolve(DEPLOYMENT);
+    }
+
     /** The entries of all directories whose names have this form. */
     List<Path> entries(Pattern form) throws IOException {
         List<Path> found = new ArrayList<>();
@@ -200,7 +207,7 @@ final class VersionLayout {
             if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {
                 Files.delete(link);
             }
-            if (withState) {
+            if (withState && !Files.exists(directory.resolve(DEPLOYMENT))) {
                 Files.deleteIfExists(directory.resolve(STATE));
             }
             try {

@@ -107,4 +107,22 @@ record VersionMetadata(
                 sentMillis,
                 forAll);
     }
+
+    /** The metadata after a deployment has activated the version. */
+    VersionMetadata deployed(int keep, long millis) {
+        return new VersionMetadata(
+                format,
+                version,
+                transfer,
+                source,
+                contentBytes,
+                entries,
+                keep,
+                withOwners,
+                before,
+                content,
+                beforeContent,
+                millis,
+                forAll);
+    }
 }

@@ -3,7 +3,6 @@ package dev.banyan.overlay.release;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +50,23 @@ public final class VersionSupply {
     /** A supply that this member has asked for. */
     private record Awaited(CompletableFuture<Boolean> started, CompletableFuture<Void> ended) {}
 
+    /** The arrival of a version that this member has requested. */
+    public interface Arrival {
+        /** The content ID that authorises the version; empty if its signature must. */
+        Optional<String> contentId();
+
+        /** The transfer has ended. Must not block. */
+        void ended(Optional<String> failure);
+    }
+
     private final Questions<Request, Boolean> questions;
     private final String self;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
     /** By file name; at most one for each rollback that this node takes part in. */
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+
+    private volatile Function<TransferHeader, Optional<Arrival>> deployments = header -> Optional.empty();
 
     public VersionSupply(
             String self, QueryService desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
@@ -74,9 +85,7 @@ public final class VersionSupply {
                     : storage.directories().supply(directory.get(), request.name(), request.version());
             if (stored.isPresent()) {
                 String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
-                Transfer transfer = sender.get().supply(fileName, stored.get(), request.member());
-                // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
-                transfer.completion().thenRun(() -> transfer.cancel("finished"));
+                sender.get().supply(fileName, stored.get(), List.of(request.member()));
             }
             return stored.isPresent();
         } catch (IOException e) {
@@ -149,10 +158,27 @@ public final class VersionSupply {
         supply.ended().complete(null);
     }
 
-    /** A supply for this member was announced. Returns what to call when it has ended; empty if the member does not wait for it. */
-    public Optional<Runnable> accept(TransferHeader header) {
-        return Optional.ofNullable(awaited.get(header.fileName()))
-                .filter(supply -> supply.started().complete(true))
-                .map(supply -> () -> end(header.fileName(), supply));
+    /** Sets the function that accepts the supplies of deployments. It is called on the event loop. */
+    public void acceptDeployed(Function<TransferHeader, Optional<Arrival>> acceptor) {
+        deployments = acceptor;
+    }
+
+    /** A supply for this member was announced. Returns empty if the member does not wait for it. */
+    public Optional<Arrival> accept(TransferHeader header) {
+        Awaited supply = awaited.get(header.fileName());
+        if (supply == null || !supply.started().complete(true)) {
+            return deployments.apply(header);
+        }
+        return Optional.of(new Arrival() {
+            @Override
+            public Optional<String> contentId() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void ended(Optional<String> failure) {
+                end(header.fileName(), supply);
+            }
+        });
     }
 }

@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
@@ -63,6 +64,10 @@ final class Versions {
 
     static Path manifestIn(Path holder) {
         return holder.resolve(MANIFEST);
+    }
+
+    VersionLayout layout() {
+        return layout;
     }
 
     Path target() {
@@ -225,7 +230,7 @@ final class Versions {
         Path link = parent.resolve(VersionLayout.NEXT);
         Path receiveDirectory = parent.resolve("..").normalize();
         Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, receiveDirectory.relativize(version.files()));
+        Files.createSymbolicLink(link, receiveDirectory.relativize(version.linkTarget()));
         Files.move(link, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DirectorySync.sync(receiveDirectory, opener);
         try {
@@ -259,19 +264,64 @@ final class Versions {
     /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
     void sweep(Instant now) throws IOException {
         synchronized (lock()) {
+            List<Integer> pinned = pinned();
             for (Version version : history().prunable(now.toEpochMilli())) {
+                if (pinned.contains(version.number())) {
+                    continue;
+                }
                 LOG.info("pruning version {} of {}", version.id().shortText(), target);
-                Path directory = get(version.number()).directory();
-                Files.move(
-                        directory,
-                        directory.resolveSibling(version.number() + REMOVED),
-                        StandardCopyOption.ATOMIC_MOVE);
+                retire(get(version.number()));
             }
         }
         deleteRemoved();
         synchronized (lock()) {
             layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
         }
+    }
+
+    /** The numbers of the copies that a deployment needs. */
+    List<Integer> pinned() throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        for (Content content :
+                DeploymentFile.read(layout).map(DeploymentFile::pinned).orElse(List.of())) {
+            best(new VersionId(content.manifest(), content.digest()))
+                    .ifPresent(version -> numbers.add(version.number()));
+        }
+        return numbers;
+    }
+
+    /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */
+    Optional<StoredVersion> best(VersionId id) throws IOException {
+        List<StoredVersion> all = all();
+        Optional<StoredVersion> current = currentOf(all);
+        return all.stream()
+                .filter(version -> id.isExact()
+                        ? version.metadata().id().equals(id)
+                        : version.metadata().id().matches(id))
+                .max(Comparator.comparing((StoredVersion version) ->
+                                version.modification().isEmpty())
+                        .thenComparing(version -> current.equals(Optional.of(version)))
+                        .thenComparingInt(StoredVersion::number));
+    }
+
+    /** Deletes the name and all its versions. */
+    void deleteAll() throws IOException {
+        synchronized (lock()) {
+            if (StoredName.isReceivedDirectory(target)) {
+                Files.delete(target);
+            }
+            for (StoredVersion version : all()) {
+                retire(version);
+            }
+        }
+        sweep(Instant.EPOCH);
+    }
+
+    private static void retire(StoredVersion version) throws IOException {
+        Files.move(
+                version.directory(),
+                version.directory().resolveSibling(version.number() + REMOVED),
+                StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void deleteRemoved() throws IOException {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The per-group metrics of a node: tree, transfers and topics. */
 final class GroupMetrics {
@@ -32,6 +33,9 @@ final class GroupMetrics {
         add(status.topics());
         addSlow(status.slow());
         addTransfers(status);
+        if (status.deployments() != null) {
+            addDeployments(status.deployments());
+        }
         if (status.progress() != null) {
             add(status.progress());
         }
@@ -99,6 +103,31 @@ final class GroupMetrics {
                             + " recipients did not receive the file), nobody (no recipients), cancelled or failed.",
                     counts);
         }
+    }
+
+    private void addDeployments(List<NodeStatus.Deployment> deployments) {
+        all.gauges(
+                "banyan_deployment_generation",
+                "Generation of a deployment that the node follows.",
+                "deployment",
+                byName(deployments, NodeStatus.Deployment::generation));
+        all.gauges(
+                "banyan_deployment_behind",
+                "1 if the node neither runs the desired version of a deployment nor waits for its wave, or has drifted, else 0.",
+                "deployment",
+                byName(deployments, one -> one.behind() ? 1 : 0));
+        all.gauges(
+                "banyan_deployment_rollout_unfinished",
+                "1 while the rollout of a deployment is running or paused, else 0.",
+                "deployment",
+                byName(deployments, one -> one.unfinished() ? 1 : 0));
+    }
+
+    private static Map<String, Number> byName(
+            List<NodeStatus.Deployment> deployments, Function<NodeStatus.Deployment, Number> value) {
+        Map<String, Number> values = new LinkedHashMap<>();
+        deployments.forEach(one -> values.put(one.name(), value.apply(one)));
+        return values;
     }
 
     private static Map<String, String> ended(String role, String how) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param role {@code core} or {@code edge}; null from an older node
  * @param groupMembers the number of known members of the group by role, including this node; null from an older node
  * @param site null from an older node
+ * @param deployments those that the node follows, by name; null from an older node
  */
 public record NodeStatus(
         String name,
@@ -48,7 +49,8 @@ public record NodeStatus(
         @Nullable Certificate certificate,
         @Nullable String role,
         @Nullable SortedMap<String, Integer> groupMembers,
-        @Nullable SiteStatus site) {
+        @Nullable SiteStatus site,
+        @Nullable List<Deployment> deployments) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }
@@ -61,6 +63,17 @@ public record NodeStatus(
      */
     public record SiteStatus(
             String name, long limitBitsPerSecond, long crossSiteBytesSent, long crossSiteBytesReceived) {}
+
+    /**
+     * The node's state in a deployment.
+     *
+     * @param state a {@link dev.banyan.overlay.DeploymentStatus.MemberState}
+     * @param version the ID of the version that the node has activated; empty if there is none
+     * @param behind whether the node is neither current nor waiting for its wave
+     * @param unfinished whether the rollout is running or paused
+     */
+    public record Deployment(
+            String name, long generation, String state, String version, boolean behind, boolean unfinished) {}
 
     /**
      * Totals over the running transfers.

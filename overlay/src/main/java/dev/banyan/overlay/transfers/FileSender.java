@@ -28,6 +28,7 @@ import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.SentDirectory;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.tree.protocol.NodeId;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,14 +164,16 @@ public final class FileSender implements ReleaseSender {
     }
 
     @Override
-    public Transfer supply(String fileName, SentDirectory version, String member) {
+    public Transfer supply(String fileName, SentDirectory version, List<String> to) {
         requireMember(fileName, version.content());
+        // The recipients probably have another version, so small chunks are worthwhile.
+        isSentAgain(fileName, false);
         TransferHeader header = header(
                 fileName,
                 version.content(),
                 FileMetadata.UNKNOWN,
                 new TransferKind.Supply(version.header()),
-                new RecipientSet(List.of(member)),
+                fitting(to, String.join(",", to)),
                 Optional.empty());
         OutgoingTransfer transfer = new OutgoingTransfer(
                 version.signature()
@@ -178,6 +181,8 @@ public final class FileSender implements ReleaseSender {
                         .orElse(header),
                 wiring);
         version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
+        // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
+        transfer.completion().thenRun(() -> transfer.cancel("finished"));
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
                 inline(version.content()),
@@ -355,21 +360,37 @@ public final class FileSender implements ReleaseSender {
             throw new OverlayException("cannot send " + fileName + " to "
                     + wiring.self().name() + ": it is the source; select other members");
         }
-        int bytes = others.stream()
-                .mapToInt(receiver -> receiver.getBytes(StandardCharsets.UTF_8).length)
-                .sum();
-        int most = wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
-        if (bytes <= most) {
-            return new RecipientSet(others);
-        }
-        List<String> older = members.older();
+        RecipientSet recipients = fitting(others, Recipients.describe(options.receivers()));
+        List<String> older = recipients.isSelection() ? members.older() : List.of();
         if (!older.isEmpty()) {
             throw new OverlayException(
-                    "cannot send " + fileName + " to " + others.size() + " members: their names have " + bytes
-                            + " bytes, and " + older.get(0) + " runs an earlier release, which supports " + most
-                            + "; upgrade it, or send to all members or in batches");
+                    "cannot send " + fileName + " to " + others.size() + " members: their names have " + bytesOf(others)
+                            + " bytes, and " + older.get(0) + " runs an earlier release, which supports "
+                            + recipientBytesMax() + "; upgrade it, or send to all members or in batches");
         }
-        return RecipientSet.selection(others, Recipients.describe(options.receivers()));
+        return recipients;
+    }
+
+    /** The names, or a selection if they do not fit into an announcement. */
+    private RecipientSet fitting(List<String> names, String description) {
+        return bytesOf(names) <= recipientBytesMax()
+                ? new RecipientSet(names)
+                : RecipientSet.selection(names, description);
+    }
+
+    private static int bytesOf(List<String> names) {
+        return names.stream()
+                .mapToInt(name -> name.getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+    }
+
+    private int recipientBytesMax() {
+        return wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
+    }
+
+    /** Creates an unnamed temporary file for a manifest. */
+    public FileChannel spoolFile(String name) {
+        return spool.file(name);
     }
 
     private int stripes(long fileBytes, RecipientSet recipients) {

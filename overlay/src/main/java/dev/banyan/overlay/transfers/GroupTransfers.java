@@ -408,8 +408,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         private final ReceiveCompletion completion;
         private final Optional<SourcePolicy.Verification> verification;
         private final Optional<TransferSignature> presigned;
-        /** Completes when this node has the file, has failed to get it, or the runner has closed. */
-        private final CompletableFuture<Void> settled = new CompletableFuture<>();
+        /** As {@link KindHandler.Start#settled}. */
+        private final CompletableFuture<Optional<String>> settled = new CompletableFuture<>();
         /** Completes when the runner has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -419,7 +419,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             this.number = number;
             this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage.hooks(), header, this::isAuthentic);
-            this.verification = header.isRelayedOnlyBy(self)
+            this.verification = header.isRelayedOnlyBy(self) || handler.isAuthorised()
                     ? Optional.empty()
                     : wiring.sources().verification(group.name(), header, completion::isRepeat);
             this.presigned = Optional.ofNullable(sending.get(id))
@@ -480,7 +480,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                 linksWanted();
             }
             if (state.isFinal()) {
-                settled.complete(null);
+                settled.complete(
+                        state instanceof MemberState.Failed failed ? Optional.of(failed.reason()) : Optional.empty());
             }
         }
 
@@ -539,7 +540,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         public void ended() {
             closed.complete(null);
             completion.offerEnded();
-            settled.complete(null);
+            settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));
             group.later(() -> {
                 Run run = running.get(id);
                 if (run != null && run.number() == number) {

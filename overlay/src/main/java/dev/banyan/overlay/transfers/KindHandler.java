@@ -18,7 +18,7 @@ interface KindHandler {
      * The inputs for creating a runner.
      *
      * @param content the whole file, if it arrived in the announcement
-     * @param settled completes when this node has the file, has failed to get it, or the runner has closed
+     * @param settled completes when this node has the file, or with the reason why it has not
      * @param verification empty unless this node requires a signature
      */
     record Start(
@@ -26,11 +26,16 @@ interface KindHandler {
             TransferCore core,
             Optional<InlineContent> content,
             ReceiveCompletion completion,
-            CompletableFuture<Void> settled,
+            CompletableFuture<Optional<String>> settled,
             Optional<SourcePolicy.Verification> verification) {}
 
     /** Creates the runner of a transfer whose content this node does not have yet. */
     TransferRunner createRunner(Start start);
+
+    /** Whether a signed record already authorises the content, so that the source's signature is irrelevant. */
+    default boolean isAuthorised() {
+        return false;
+    }
 
     /** Adds the transfer to the history that operators see. */
     void record(boolean isSource);

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.ReceiveStorage;
 import dev.banyan.overlay.release.Releases;
+import dev.banyan.overlay.release.VersionSupply;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,13 +94,13 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
     @Override
     public KindHandler dryRun(TransferKind.DryRun kind) {
-        return new DryRunHandler();
+        return new DryRunHandler(kind);
     }
 
     /** Stores the content in the receive directory, or only relays it if there is none. */
     private class PushHandler implements KindHandler {
         /** Empty also for a transfer of this node or of an earlier incarnation. */
-        private final Optional<Path> directory =
+        final Optional<Path> directory =
                 header.source().name().equals(wiring.self().name()) ? Optional.empty() : storage.directory();
 
         @Override
@@ -114,7 +115,11 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
         }
 
         Optional<String> refusal() {
-            return wiring.sources().refusal(header);
+            return storage.refusal(targetName()).or(() -> wiring.sources().refusal(header));
+        }
+
+        String targetName() {
+            return header.fileName();
         }
 
         TransferRunner receive(Start start, Path path) {
@@ -147,7 +152,15 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
     /** Accepts only a version that this member has requested. */
     private final class SupplyHandler extends PushHandler {
-        /** Any holder may supply it; its signature decides. */
+        private final Optional<VersionSupply.Arrival> arrival =
+                directory.flatMap(path -> releases.supply().accept(header));
+
+        @Override
+        public boolean isAuthorised() {
+            return arrival.flatMap(VersionSupply.Arrival::contentId).isPresent();
+        }
+
+        /** Any holder may supply it; its signature or its content ID decides. */
         @Override
         Optional<String> refusal() {
             return Optional.empty();
@@ -155,11 +168,11 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
         @Override
         TransferRunner receive(Start start, Path path) {
-            Optional<Runnable> whenSettled = releases.supply().accept(header);
-            if (whenSettled.isEmpty()) {
+            if (arrival.isEmpty()) {
                 return TransferRunner.relay(start.parts(), start.core(), "this member has not requested that version");
             }
-            var unused = start.settled().thenRun(whenSettled.get());
+            start.completion().requires(arrival.get().contentId());
+            var unused = start.settled().thenAccept(arrival.get()::ended);
             return super.receive(start, path);
         }
 
@@ -187,6 +200,17 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     }
 
     private final class DryRunHandler extends PushHandler {
+        private final TransferKind.DryRun kind;
+
+        DryRunHandler(TransferKind.DryRun kind) {
+            this.kind = kind;
+        }
+
+        @Override
+        String targetName() {
+            return kind.realHeader(header).fileName();
+        }
+
         @Override
         TransferRunner receive(Start start, Path path) {
             return TransferRunner.dryRun(start.parts(), start.core(), path);

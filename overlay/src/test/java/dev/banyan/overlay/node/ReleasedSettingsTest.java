@@ -56,7 +56,7 @@ class ReleasedSettingsTest {
     void everySettingThatIsShownIsExplained() {
         Config shown = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan");
         assertThat(shown.entrySet())
-                .hasSizeBetween(50, 99)
+                .hasSizeBetween(50, 100)
                 .allSatisfy(entry -> assertThat(entry.getValue().origin().comments())
                         .as(ConfigUtil.splitPath(entry.getKey()).toString())
                         .isNotEmpty());

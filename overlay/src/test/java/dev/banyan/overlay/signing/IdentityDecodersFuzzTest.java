@@ -116,7 +116,8 @@ class IdentityDecodersFuzzTest {
                                         "c",
                                         List.of("a:1"),
                                         List.of("a:2"),
-                                        Instant.EPOCH)
+                                        Instant.EPOCH,
+                                        List.of("a"))
                                 .encode(),
                         EnrolResponse::decode),
                 new Sample(

@@ -239,7 +239,7 @@ public final class Issuer {
                 token.id(),
                 grant.replaces() ? ", replacing another machine" : "",
                 chain.get(0).getSerialNumber().toString(16));
-        return granted(chain, now);
+        return granted(chain, now, token.terms().deployers());
     }
 
     private Optional<String> reservedBy(String name) {
@@ -309,7 +309,7 @@ public final class Issuer {
                     chain.get(0).getSerialNumber().toString(16));
         }
         save(node.with(chain.get(0), request.declaration()));
-        return granted(chain, now);
+        return granted(chain, now, List.of());
     }
 
     /** Read for each request, so that the CA can be rotated without a restart. */
@@ -330,7 +330,7 @@ public final class Issuer {
         nodes.put(CertificateNames.normalized(node.name()), node);
     }
 
-    private EnrolResponse granted(List<X509Certificate> chain, Instant now) {
+    private EnrolResponse granted(List<X509Certificate> chain, Instant now, List<String> deployers) {
         Stream<String> cores = nodes.values().stream()
                 .filter(node -> !node.edge() && isActive(node))
                 .map(node -> node.declaration().linkAddress())
@@ -340,6 +340,6 @@ public final class Issuer {
                 .limit(EDGE_SEEDS_MAX)
                 .toList();
         return new EnrolResponse.Granted(
-                chain, host.trust().trusted(), host.cluster(), host.seedNodes(), edgeSeeds, now);
+                chain, host.trust().trusted(), host.cluster(), host.seedNodes(), edgeSeeds, now, deployers);
     }
 }

@@ -152,7 +152,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             List<X509Certificate> chain = directory.issueOwn(
                     banyan.text("name"),
                     own.certificate().getPublicKey(),
-                    Declaration.of("", banyan.section("receive")),
+                    Declaration.of("", banyan),
                     settings.certificateLifetime(),
                     Instant.now());
             Renewal.replace(files.certificate(), new Signer(own.key(), chain));

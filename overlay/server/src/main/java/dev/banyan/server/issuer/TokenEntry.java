@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -23,9 +24,11 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
      * @param core whether it enrols core nodes rather than edge nodes
      * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
      * @param replace whether it may take the name of an enrolled node
+     * @param deployers the nodes whose deployments the machines follow
      */
-    public record Terms(int uses, boolean core, List<String> names, boolean replace) {
+    public record Terms(int uses, boolean core, List<String> names, boolean replace, List<String> deployers) {
         public Terms {
+            deployers = List.copyOf(Objects.requireNonNullElse(deployers, List.of()));
             names = names.stream().map(CertificateNames::normalized).toList();
         }
     }

@@ -19,7 +19,8 @@ class JoinRulesTest {
     private boolean isMember;
 
     private static TokenEntry token(boolean core, boolean replace, String... names) {
-        return new TokenEntry("t", "", NOW.toEpochMilli(), 0, new TokenEntry.Terms(5, core, List.of(names), replace));
+        return new TokenEntry(
+                "t", "", NOW.toEpochMilli(), 0, new TokenEntry.Terms(5, core, List.of(names), replace, List.of()));
     }
 
     private void enrol(boolean edge, boolean byName) {
@@ -82,7 +83,8 @@ class JoinRulesTest {
         enrol(true, false);
         Instant revoked = NOW.minusSeconds(60);
         revocations = List.of(new Revocation("web-1", revoked, revoked, List.of(), List.of(), false));
-        TokenEntry stolen = new TokenEntry("t", "", EARLIER, 0, new TokenEntry.Terms(0, false, List.of("web-1"), true));
+        TokenEntry stolen =
+                new TokenEntry("t", "", EARLIER, 0, new TokenEntry.Terms(0, false, List.of("web-1"), true, List.of()));
 
         assertThat(refusal(token(false, true))).contains("has been revoked");
         assertThat(refusal(stolen)).contains("has been revoked");
@@ -96,7 +98,8 @@ class JoinRulesTest {
         revocations = List.of(new Revocation("web-1", revoked, revoked, List.of(), List.of(), false));
         enrol(true, true);
 
-        assertThat(refusal(new TokenEntry("t", "", 1, 0, new TokenEntry.Terms(0, false, List.of("web-1"), true))))
+        assertThat(refusal(new TokenEntry(
+                        "t", "", 1, 0, new TokenEntry.Terms(0, false, List.of("web-1"), true, List.of()))))
                 .contains("has been revoked");
         assertThat(decide(token(false, true, "web-1"), 0, "new key")).isEqualTo(new JoinRules.Grant(true, true));
     }

@@ -170,7 +170,12 @@ public abstract class Destination {
 
         @Override
         public Optional<SourceContent> previousVersion(Path target) throws IOException {
-            return store.previous(target);
+            return store.previous(store.nameOf(target, header));
+        }
+
+        @Override
+        boolean hasPrevious(Path target) {
+            return Files.exists(store.nameOf(target, header), LinkOption.NOFOLLOW_LINKS);
         }
 
         @Override
@@ -214,5 +219,10 @@ public abstract class Destination {
         public Optional<SourceContent> previousVersion(Path target) throws IOException {
             return real.previousVersion(target);
         }
+    }
+
+    /** Whether there may be a {@link #previousVersion}. */
+    boolean hasPrevious(Path target) {
+        return Files.exists(target, LinkOption.NOFOLLOW_LINKS);
     }
 }

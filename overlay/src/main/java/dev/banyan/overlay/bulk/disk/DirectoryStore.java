@@ -44,6 +44,11 @@ public interface DirectoryStore {
     /** Opens the stored copy of the incoming version, if there is one. Keeping it makes it current. */
     Optional<SourceContent> existing(Path target, TransferHeader header);
 
+    /** The name whose versions a transfer concerns. It differs from the target for a copy that is only stored. */
+    default Path nameOf(Path target, TransferHeader header) {
+        return target;
+    }
+
     /** Opens the current version as the stream in which it arrived; empty if there is none. */
     Optional<SourceContent> previous(Path target) throws IOException;
 

@@ -52,7 +52,7 @@ public final class IncomingFile implements ChunkFile {
     private final Optional<PartialCopy> earlier;
     private final Optional<ExistingFile> existing;
     /** There was a file of this very name at the beginning. */
-    private final boolean replaces;
+    private volatile boolean replaces;
 
     private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
     private volatile boolean hasRoom;
@@ -203,6 +203,7 @@ public final class IncomingFile implements ChunkFile {
             // The size of piped input is only an upper bound.
             store.hasRoom |= header.bytesMin() == 0;
             store.explain = destination::explain;
+            store.replaces = destination.hasPrevious(target);
             return store;
         } catch (IOException e) {
             StoreException failure = destination.explain(StoreException.of("prepare", name.part(), e));

@@ -57,14 +57,23 @@ public final class StoredName {
         if (!Files.isSymbolicLink(target)) {
             return Optional.empty();
         }
-        Path files = target.resolveSibling(Files.readSymbolicLink(target)).normalize();
+        Path linked = target.resolveSibling(Files.readSymbolicLink(target));
+        Optional<Path> version = versionOf(target, linked);
+        // The name of a deployed file points into its version.
+        Path parent = linked.getParent();
+        return version.isPresent() || parent == null ? version : versionOf(target, parent);
+    }
+
+    /** @param linked not normalized, because the receive directory may be reached through a link */
+    private static Optional<Path> versionOf(Path target, Path linked) throws IOException {
+        Path files = linked.normalize();
         int count = files.getNameCount();
         if (count >= 3 && files.endsWith(FILES)) {
             for (Path versions : List.of(versions(target), hiddenVersions(target))) {
                 Path version = versions.resolve(files.getName(count - 2));
                 Path own = version.resolve(FILES);
                 if (own.normalize().equals(files)
-                        || (Files.exists(own) && Files.exists(target) && Files.isSameFile(own, target))) {
+                        || (Files.exists(own) && Files.exists(linked) && Files.isSameFile(own, linked))) {
                     return Optional.of(version);
                 }
             }

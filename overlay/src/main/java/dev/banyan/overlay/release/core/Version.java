@@ -25,6 +25,11 @@ public record Version(
         return new Version(number, id, other, released, forAll, keepVersions, lastUseMillis);
     }
 
+    /** This copy as the release with another stamp. */
+    public Version stamped(ReleaseStamp stamp) {
+        return new Version(number, id, replaced, stamp, forAll, keepVersions, lastUseMillis);
+    }
+
     Version usedAt(long millis) {
         return new Version(number, id, replaced, released, forAll, keepVersions, millis);
     }

@@ -46,6 +46,14 @@ public final class InitCommand implements Runnable {
             description = "How long certificates are valid (default: 90d). Nodes renew them after half this time.")
     private @Nullable Duration lifetime;
 
+    @Option(
+            names = "--deploy-from",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "The nodes whose deployments this node follows, and by default those that join (default: this node).")
+    private List<String> deployers = List.of();
+
     @Mixin
     private final SetupOptions options = new SetupOptions();
 
@@ -67,6 +75,7 @@ public final class InitCommand implements Runnable {
             throw new CommandFailedException(
                     "--certificate-lifetime must be 10s to 3650d, was " + Durations.text(lifetime), ExitCode.USAGE);
         }
+        SetupOptions.requireDeployers(deployers);
         NodeSetup setup = NodeSetup.of(options);
         setup.checkLabels();
         ListenSettings link = setup.link(List.of());
@@ -124,7 +133,8 @@ public final class InitCommand implements Runnable {
                                 clusterName,
                                 List.of(control.advertised(control.port())),
                                 links,
-                                now),
+                                now,
+                                deployers.isEmpty() ? List.of(name) : deployers),
                         issuer.at(links),
                         declaration);
     }

@@ -190,7 +190,7 @@ final class NodeSetup {
     }
 
     Declaration declaration(ListenSettings link) {
-        return Declaration.of(link.advertised(link.port()), Section.at(existing, "receive"));
+        return Declaration.of(link.advertised(link.port()), Section.at(existing, ""));
     }
 
     /** Checks the labels, before a token is spent. */
@@ -258,6 +258,12 @@ final class NodeSetup {
         lines.add("security.key = " + quoted(files.key()));
         lines.add("security.trusted = " + quoted(files.trusted()));
         lines.add("receive.require-signature = on");
+        List<String> deployers = identity().deployers(Section.at(existing, ""));
+        if (!deployers.isEmpty()) {
+            lines.add(deployers.stream()
+                    .map(NodeSetup::quoted)
+                    .collect(Collectors.joining(", ", "deploy.from = [", "]")));
+        }
         lines.addAll(more);
         String text = (Files.exists(file) ? "\n" : "")
                 + "# Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.\n"

@@ -1,7 +1,11 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -33,4 +37,15 @@ public final class SetupOptions {
                     "Where to write node.conf, the node's state and received files (default: where this installation expects them).")
     @Nullable
     Path directory;
+
+    /** Checks the names of {@code --deploy-from}. */
+    static void requireDeployers(List<String> names) {
+        for (String name : names) {
+            if (!NodeConfig.isNodeName(name)) {
+                throw new CommandFailedException(
+                        "--deploy-from must list node names, such as build-1, but contains '" + name + "'",
+                        ExitCode.USAGE);
+            }
+        }
+    }
 }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
@@ -121,6 +122,14 @@ public final class TokenCommand {
         private boolean replace;
 
         @Option(
+                names = "--deploy-from",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "The nodes whose deployments the machines follow, or '' for none (default: the issuer's banyan.deploy.from).")
+        private @Nullable List<String> deployers;
+
+        @Option(
                 names = "--address",
                 paramLabel = "HOST:PORT",
                 description = "Where joining machines reach the issuer (default: its link address). Repeatable.")
@@ -179,7 +188,7 @@ public final class TokenCommand {
         }
     }
 
-    private static TokenEntry.Terms terms(CreateOptions options) {
+    private TokenEntry.Terms terms(CreateOptions options) {
         for (String name : options.names) {
             long wildcards = name.chars().filter(c -> c == '*').count();
             if (wildcards == 0
@@ -197,7 +206,20 @@ public final class TokenCommand {
         }
         int byNames = options.names.stream().anyMatch(name -> name.contains("*")) ? 0 : options.names.size();
         return new TokenEntry.Terms(
-                options.uses == null ? byNames : options.uses, options.core, options.names, options.replace);
+                options.uses == null ? byNames : options.uses,
+                options.core,
+                options.names,
+                options.replace,
+                deployers(options.deployers));
+    }
+
+    private List<String> deployers(@Nullable List<String> given) {
+        if (given == null) {
+            return NodeSettings.of(node.settings().config()).deploy().from();
+        }
+        List<String> names = given.stream().filter(name -> !name.isEmpty()).toList();
+        SetupOptions.requireDeployers(names);
+        return names;
     }
 
     private static Duration lifetime(String ttl) {

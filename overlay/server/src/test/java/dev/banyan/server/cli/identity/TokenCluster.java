@@ -9,6 +9,7 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.Nodes;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.RecordedConsole;
@@ -23,15 +24,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A cluster in this JVM that is set up with the real commands. Each node has a directory of its name. */
-final class TokenCluster implements AutoCloseable {
+public final class TokenCluster implements AutoCloseable {
     /** What a command has printed. */
-    record Run(int exitCode, String out, String err) {
-        Run succeeds() {
+    public record Run(int exitCode, String out, String err) {
+        public Run succeeds() {
             assertThat(exitCode).as(out + err).isZero();
             return this;
         }
 
-        void fails(String reason) {
+        public void fails(String reason) {
             assertThat(err).as(out).contains(reason).doesNotContainPattern("banyan1\\.\\w");
             assertThat(exitCode).isNotZero();
         }
@@ -50,7 +51,7 @@ final class TokenCluster implements AutoCloseable {
     private final Path root;
     private final Map<String, AutoCloseable> running = new ConcurrentHashMap<>();
 
-    TokenCluster(Path root) {
+    public TokenCluster(Path root) {
         this.root = root;
     }
 
@@ -63,7 +64,7 @@ final class TokenCluster implements AutoCloseable {
         return run(Stream.concat(first.stream(), Stream.of(more)).toArray(String[]::new));
     }
 
-    Path directory(String name) {
+    public Path directory(String name) {
         return root.resolve(name);
     }
 
@@ -71,34 +72,34 @@ final class TokenCluster implements AutoCloseable {
         return directory(name).resolve("node.conf");
     }
 
-    IdentityDirectory identity(String name) {
+    public IdentityDirectory identity(String name) {
         return IdentityDirectory.in(directory(name).resolve("state"));
     }
 
     /** Runs a command at a node. */
-    Run at(String name, String... arguments) {
+    public Run at(String name, String... arguments) {
         return run(List.of(arguments), "--node", config(name).toString());
     }
 
     /** Initialises and starts the issuer, whose name is {@code issuer}. */
-    TokenCluster init(String... options) throws IOException {
+    public TokenCluster init(String... options) throws IOException {
         run(placed(List.of("init"), "issuer", "issuer"), options).succeeds();
         start("issuer", "banyan.tree.root-preference=50");
         return this;
     }
 
-    String token(String... options) {
+    public String token(String... options) {
         return run(List.of("token", "create", "-q", "--node", config("issuer").toString()), options)
                 .succeeds()
                 .out()
                 .strip();
     }
 
-    Run join(String token, String name) throws IOException {
+    public Run join(String token, String name) throws IOException {
         return join(token, name, name);
     }
 
-    Run join(String token, String name, String directory) throws IOException {
+    public Run join(String token, String name, String directory) throws IOException {
         return run(placed(List.of("join", token), name, directory));
     }
 
@@ -129,19 +130,19 @@ final class TokenCluster implements AutoCloseable {
     }
 
     /** Starts a standalone node. */
-    void start(String name, String... overrides) {
+    public void start(String name, String... overrides) {
         running.put(name, StandaloneNode.start(settings(name, overrides)));
     }
 
     /** Starts an embedded node. */
-    OverlayNode embed(String name, String... overrides) {
+    public OverlayNode embed(String name, String... overrides) {
         OverlayNode node = (OverlayNode) Overlay.start(settings(name, overrides));
         running.put(name, node::crash);
         return node;
     }
 
     /** Starts an embedded node, and waits for its place in a group. */
-    Group member(String name, String group, String... overrides) {
+    public Group member(String name, String group, String... overrides) {
         return embed(name, overrides)
                 .join(group)
                 .toCompletableFuture()
@@ -149,7 +150,7 @@ final class TokenCluster implements AutoCloseable {
                 .join();
     }
 
-    void stop(String name) {
+    public void stop(String name) {
         try {
             running.remove(name).close();
         } catch (Exception e) {

@@ -195,6 +195,7 @@ class StatusCommandTest extends AdminCommandTest {
                 null,
                 role,
                 new TreeMap<>(Map.of("core", 2, "edge", edges)),
+                null,
                 null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);

@@ -1,0 +1,316 @@
+package dev.banyan.overlay;
+
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Options for a deployment. Immutable. By default, all members are targets and activate together.
+ *
+ * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
+ */
+public final class DeployOptions {
+    private static final int MEMBERS_MAX = 1024;
+    private static final int FAILURES_MAX = 200;
+    private static final int SHARED_MAX = 32;
+    private static final int TEXT_CHARS_MAX = 200;
+    private static final int SELECTOR_CHARS_MAX = 1000;
+    private static final Duration DURATION_MAX = Duration.ofHours(24);
+
+    private Optional<Selector> selector = Optional.empty();
+    private int canary;
+    private int batch;
+    private boolean batchIsPercent;
+    private Duration interval = Duration.ZERO;
+    private boolean manualPromotion;
+    private boolean bySite;
+    private Duration minHealthy = Duration.ofSeconds(5);
+    private Duration healthTimeout = Duration.ofMinutes(1);
+    private int maxFailures;
+    private boolean rollbackOnFailure = true;
+    private int minReachable = 50;
+    private boolean supersede;
+    private List<String> shared = List.of();
+    private String message = "";
+    private DirectoryOptions directory = DirectoryOptions.defaults();
+
+    private DeployOptions() {}
+
+    private DeployOptions(DeployOptions other) {
+        selector = other.selector;
+        canary = other.canary;
+        batch = other.batch;
+        batchIsPercent = other.batchIsPercent;
+        interval = other.interval;
+        manualPromotion = other.manualPromotion;
+        bySite = other.bySite;
+        minHealthy = other.minHealthy;
+        healthTimeout = other.healthTimeout;
+        maxFailures = other.maxFailures;
+        rollbackOnFailure = other.rollbackOnFailure;
+        minReachable = other.minReachable;
+        supersede = other.supersede;
+        shared = other.shared;
+        message = other.message;
+        directory = other.directory;
+    }
+
+    /** Returns the default options. */
+    public static DeployOptions defaults() {
+        return new DeployOptions();
+    }
+
+    /** Returns the conditions that targets meet; empty for all members. */
+    public Optional<Selector> selector() {
+        return selector;
+    }
+
+    /** Returns the number of members that must be healthy before any other is activated; 0 by default. */
+    public int canary() {
+        return canary;
+    }
+
+    /** Returns the maximum size of a wave, in members or percent; 0, the default, for no limit. */
+    public int batch() {
+        return batch;
+    }
+
+    /** Returns whether {@link #batch} is a percentage of the targets. */
+    public boolean batchIsPercent() {
+        return batchIsPercent;
+    }
+
+    /** Returns the pause between waves; none by default. */
+    public Duration interval() {
+        return interval;
+    }
+
+    /** Returns whether the rollout waits for {@link Deployments#resume} after the canaries. */
+    public boolean manualPromotion() {
+        return manualPromotion;
+    }
+
+    /** Returns whether waves go site by site. By default, each wave is spread over the sites. */
+    public boolean bySite() {
+        return bySite;
+    }
+
+    /** Returns how long a member's health check must pass without interruption; 5 s by default. */
+    public Duration minHealthy() {
+        return minHealthy;
+    }
+
+    /** Returns the time after the hook from which a failed health check fails the member; 1 minute by default. */
+    public Duration healthTimeout() {
+        return healthTimeout;
+    }
+
+    /** Returns the number of members that may fail without stopping the rollout; 0 by default. */
+    public int maxFailures() {
+        return maxFailures;
+    }
+
+    /** Returns whether a rollout that stops is rolled back, which is the default, rather than paused. */
+    public boolean rollbackOnFailure() {
+        return rollbackOnFailure;
+    }
+
+    /** Returns the percentage of the known targets that must respond for the rollout to proceed; 50 by default. */
+    public int minReachable() {
+        return minReachable;
+    }
+
+    /** Returns whether the deployment replaces a rollout in progress, rather than being refused. */
+    public boolean supersede() {
+        return supersede;
+    }
+
+    /** Returns the paths that are linked to storage outside the versions, sorted. */
+    public List<String> shared() {
+        return shared;
+    }
+
+    /** Returns the text for the history. */
+    public String message() {
+        return message;
+    }
+
+    /** Returns the options for reading a directory and retaining its versions. */
+    public DirectoryOptions directory() {
+        return directory;
+    }
+
+    /** Returns a copy whose targets are the members that match, now or later. */
+    public DeployOptions withSelector(Selector targets) {
+        within(
+                "the length of the selector",
+                0,
+                SELECTOR_CHARS_MAX,
+                targets.toString().length());
+        DeployOptions copy = new DeployOptions(this);
+        copy.selector = Optional.of(targets);
+        return copy;
+    }
+
+    /** Returns a copy with 0 to 1,024 canaries. */
+    public DeployOptions withCanary(int members) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.canary = within("the number of canaries", 0, MEMBERS_MAX, members);
+        return copy;
+    }
+
+    /** Returns a copy whose waves have at most 1 to 1,024 members. */
+    public DeployOptions withBatch(int members) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.batch = within("the batch size", 1, MEMBERS_MAX, members);
+        copy.batchIsPercent = false;
+        return copy;
+    }
+
+    /** Returns a copy whose waves have at most 1 to 100 % of the targets, rounded down, but 1 to 1,024 members. */
+    public DeployOptions withBatchPercent(int percent) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.batch = within("the batch percentage", 1, 100, percent);
+        copy.batchIsPercent = true;
+        return copy;
+    }
+
+    /** Returns a copy with this pause between waves. */
+    public DeployOptions withInterval(Duration pause) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.interval = within("the interval", pause);
+        return copy;
+    }
+
+    /** Returns a copy that does or does not wait after the canaries. Waiting requires at least one canary. */
+    public DeployOptions withManualPromotion(boolean manual) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.manualPromotion = manual;
+        return copy;
+    }
+
+    /** Returns a copy whose waves do or do not go site by site. */
+    public DeployOptions withBySite(boolean siteBySite) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.bySite = siteBySite;
+        return copy;
+    }
+
+    /** Returns a copy with this period for health checks. It does not apply to members without a health check. */
+    public DeployOptions withMinHealthy(Duration time) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.minHealthy = within("the minimum healthy time", time);
+        return copy;
+    }
+
+    /** Returns a copy that gives a service this long to become healthy. */
+    public DeployOptions withHealthTimeout(Duration time) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.healthTimeout = within("the health timeout", time);
+        return copy;
+    }
+
+    /** Returns a copy that tolerates 0 to 200 failed members. */
+    public DeployOptions withMaxFailures(int members) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.maxFailures = within("the number of tolerated failures", 0, FAILURES_MAX, members);
+        return copy;
+    }
+
+    /** Returns a copy that rolls back, or pauses, when too many members fail. */
+    public DeployOptions withRollbackOnFailure(boolean rollback) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.rollbackOnFailure = rollback;
+        return copy;
+    }
+
+    /** Returns a copy that requires 0 to 100 % of the known targets to respond. */
+    public DeployOptions withMinReachable(int percent) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.minReachable = within("the reachable percentage", 0, 100, percent);
+        return copy;
+    }
+
+    /** Returns a copy that does or does not replace a rollout in progress. */
+    public DeployOptions withSupersede(boolean replace) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.supersede = replace;
+        return copy;
+    }
+
+    /**
+     * Returns a copy with up to 32 shared paths, relative to the deployed directory. None may contain another.
+     *
+     * <p>A path that a member has nowhere is created as a directory, unless its last part contains a dot and it has no trailing slash.
+     */
+    public DeployOptions withShared(Collection<String> paths) {
+        List<String> normalized = paths.stream()
+                .map(DeployOptions::sharedPath)
+                .distinct()
+                .sorted()
+                .toList();
+        within("the number of shared paths", 0, SHARED_MAX, normalized.size());
+        for (String outer : normalized) {
+            for (String inner : normalized) {
+                if (!inner.equals(outer) && (inner + "/").startsWith(outer.endsWith("/") ? outer : outer + "/")) {
+                    throw new IllegalArgumentException(
+                            "the shared path " + outer + " contains " + inner + "; list only the outer one");
+                }
+            }
+        }
+        DeployOptions copy = new DeployOptions(this);
+        copy.shared = normalized;
+        return copy;
+    }
+
+    /** Returns a copy with this text for the history. It is reduced to one line of 200 characters, so a commit message can be passed as it is. */
+    public DeployOptions withMessage(String text) {
+        String line = text.replaceAll("[\\p{Cc}\\s]+", " ").strip();
+        DeployOptions copy = new DeployOptions(this);
+        copy.message = line.codePointCount(0, line.length()) <= TEXT_CHARS_MAX
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, TEXT_CHARS_MAX - 3)) + "...";
+        return copy;
+    }
+
+    /** Returns a copy with these directory options. */
+    public DeployOptions withDirectory(DirectoryOptions options) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.directory = options;
+        return copy;
+    }
+
+    private static String sharedPath(String given) {
+        String path = given.strip();
+        List<String> parts = Stream.of(path.split("/", -1))
+                .filter(part -> !part.isEmpty() && !part.equals("."))
+                .toList();
+        if (parts.isEmpty()
+                || path.startsWith("/")
+                || parts.contains("..")
+                || path.length() > TEXT_CHARS_MAX
+                || path.chars().anyMatch(c -> c == '\\' || Character.isISOControl(c))) {
+            throw new IllegalArgumentException(
+                    "a shared path must be relative and inside the directory, such as storage/logs, was '" + given
+                            + "'");
+        }
+        return String.join("/", parts) + (path.endsWith("/") ? "/" : "");
+    }
+
+    private static int within(String what, int min, int max, int value) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(what + " must be " + min + " to " + max + ", was " + value);
+        }
+        return value;
+    }
+
+    private static Duration within(String what, Duration value) {
+        if (value.isNegative() || value.compareTo(DURATION_MAX) > 0) {
+            throw new IllegalArgumentException(what + " must be 0 to 24 h, was " + Durations.text(value));
+        }
+        return value;
+    }
+}

@@ -1,0 +1,24 @@
+package dev.banyan.overlay;
+
+import java.util.List;
+
+/**
+ * The result of a dry run of a deployment.
+ *
+ * @param version the ID that the version would have
+ * @param contentBytes the size of all its files
+ * @param waves the members of each wave, if none fails
+ * @param lacking the targets that would download the version; a delta may be smaller than its size
+ * @param offline known targets that do not respond, and would catch up later
+ * @param refusing members that match the selector but do not follow this node
+ * @param notes warnings about the content
+ */
+public record DeploymentPlan(
+        String name,
+        String version,
+        long contentBytes,
+        List<List<String>> waves,
+        List<String> lacking,
+        List<String> offline,
+        List<String> refusing,
+        List<String> notes) {}

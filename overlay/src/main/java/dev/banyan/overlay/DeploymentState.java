@@ -1,0 +1,25 @@
+package dev.banyan.overlay;
+
+/** The states of a {@link DeploymentGeneration}. */
+public enum DeploymentState {
+    /** The targets are downloading the version. */
+    STAGING,
+    /** The targets are activating the version in waves. */
+    ROLLING_OUT,
+    /** The canaries are healthy, and the rollout waits for {@link Deployments#resume}. */
+    AWAITING_PROMOTION,
+    /** An operator has paused the rollout, its driver is gone, or too few targets respond. */
+    PAUSED,
+    /** The version is stable. */
+    SUCCEEDED,
+    /** Members are returning to an earlier version, after a failure or on request. */
+    ROLLING_BACK,
+    /** The members that respond have finished returning. */
+    ROLLED_BACK,
+    /** The rollout has stopped, and there was no rollback or no earlier deployment to return to. */
+    FAILED,
+    /** Another generation has replaced this one before it finished, or has won against it after a partition. */
+    SUPERSEDED,
+    /** The deployment has ended. */
+    REMOVED
+}

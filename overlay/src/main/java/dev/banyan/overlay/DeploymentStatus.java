@@ -1,0 +1,113 @@
+package dev.banyan.overlay;
+
+import java.util.List;
+
+/**
+ * The state of a deployment and its targets.
+ *
+ * @param reason why the rollout is paused or has stopped; otherwise empty
+ * @param driver the node that last changed the rollout
+ * @param wave the number of waves that have started
+ * @param waveSizes the sizes of the last 50 waves, oldest first
+ * @param members the known targets, and the members that refuse to be one, sorted by name
+ * @param unnamedOffline further offline targets, whose names are unknown in a very large group
+ * @param failures the members that failed during the rollout, whatever their state is now
+ * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
+ * @param notes warnings about the content; only in the result of {@link Deployments#deploy}
+ */
+public record DeploymentStatus(
+        String name,
+        DeploymentGeneration generation,
+        String reason,
+        String driver,
+        int wave,
+        List<Integer> waveSizes,
+        List<Member> members,
+        int unnamedOffline,
+        List<Failure> failures,
+        boolean settled,
+        List<String> notes) {
+    public DeploymentStatus {
+        waveSizes = List.copyOf(waveSizes);
+        members = List.copyOf(members);
+        failures = List.copyOf(failures);
+        notes = List.copyOf(notes);
+    }
+
+    /** The states of a member. */
+    public enum MemberState {
+        /** The member runs the version and has passed its health gate. */
+        CURRENT,
+        /** The member has the version and waits for its turn. */
+        STAGED,
+        /** The hook or the health check is running. */
+        ACTIVATING,
+        /** The member is downloading or verifying the version. */
+        FETCHING,
+        /** The member is waiting for content. */
+        WAITING,
+        /** The member has not received the current record. */
+        BEHIND,
+        /** The download, the switch, the hook or the health check has failed. */
+        FAILED,
+        /** The member's files or its link have been modified. */
+        DRIFTED,
+        /** The member matches the selector, but its settings do not let it follow. */
+        REFUSED,
+        /** A first deployment failed before the member's wave. */
+        UNCHANGED,
+        /** The member does not respond. It catches up when it returns. */
+        OFFLINE
+    }
+
+    /**
+     * One member.
+     *
+     * @param version the ID of the version that it has activated, abbreviated to 12 digits; empty if there is none or it is offline
+     * @param detail the cause of a failure, drift, refusal or delay
+     * @param output the last lines of its failed hook or health check
+     */
+    public record Member(String name, MemberState state, String version, String detail, List<String> output) {
+        public Member {
+            output = List.copyOf(output);
+        }
+    }
+
+    /**
+     * A failure during the rollout. Only the first three have a cause and output.
+     *
+     * @param wave 0 for a failure during staging
+     */
+    public record Failure(String member, int wave, String detail, List<String> output) {
+        public Failure {
+            output = List.copyOf(output);
+        }
+    }
+
+    /** Returns the number of members in a state. */
+    public int count(MemberState state) {
+        return (int) members.stream().filter(member -> member.state() == state).count()
+                + (state == MemberState.OFFLINE ? unnamedOffline : 0);
+    }
+
+    /** Returns whether the generation needs no more waiting, as {@link Deployments#completion} defines it. */
+    public boolean finished() {
+        return switch (generation.state()) {
+            case STAGING, ROLLING_OUT, AWAITING_PROMOTION, PAUSED, ROLLING_BACK -> false;
+            case SUCCEEDED -> settled;
+            case ROLLED_BACK, FAILED, SUPERSEDED, REMOVED -> true;
+        };
+    }
+
+    /** Returns whether the command has had its effect: a deployment is stable, or a rollback is current on all targets that respond. */
+    public boolean succeeded() {
+        int current = count(MemberState.CURRENT);
+        int absent = count(MemberState.OFFLINE) - unnamedOffline + count(MemberState.REFUSED);
+        return switch (generation.state()) {
+            case SUCCEEDED, REMOVED -> true;
+            case ROLLED_BACK ->
+                generation.action().equals("rollback") && current > 0 && current + absent == members.size();
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The deployments of a group. A deployment declares which version of a file or directory the members that match a selector should run. Members
+ * converge to it whenever they are online, whether or not the deploying node is. Thread-safe.
+ *
+ * <pre>{@code
+ * Deployments deployments = group.deployments();
+ * DeployOptions options = DeployOptions.defaults().withSelector(Selector.parse("role=web")).withCanary(1).withBatchPercent(25);
+ * DeploymentStatus result = deployments.deploy(Path.of("dist"), "shop", options).thenCompose(deployments::completion).toCompletableFuture().join();
+ * }</pre>
+ *
+ * <p>Stages fail with an {@link OverlayException} if a command does not apply, or the members do not accept commands from this node
+ * ({@code banyan.deploy.from}). A rollout that fails is reported in the status, not as an exception.
+ */
+public interface Deployments {
+    /**
+     * Copies a file or directory into this node's versions, and starts a rollout that this node drives.
+     *
+     * @param name the name under which members store it; at most 200 bytes of UTF-8
+     * @return a stage that completes when the rollout has started; the original may be deleted then
+     */
+    CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options);
+
+    /** Checks a deployment as {@link #deploy} does and returns its plan, without changing anything. */
+    CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options);
+
+    /**
+     * Waits until the generation of a status has succeeded, failed or been superseded, and a rollback or repair has ended on the members that respond.
+     * It continues to wait while the rollout is paused or awaits promotion.
+     *
+     * @return the last status, whose {@link DeploymentStatus#succeeded} gives the outcome
+     */
+    CompletionStage<DeploymentStatus> completion(DeploymentStatus started);
+
+    /** Queries the members for their states in one deployment, which may have been removed. The stage completes within a few seconds. */
+    CompletionStage<DeploymentStatus> status(String name);
+
+    /** Returns the status of one generation, by its {@link DeploymentGeneration#id}. If a later one has started, the status has no members. */
+    CompletionStage<DeploymentStatus> status(String name, String generation);
+
+    /** Returns the status of all deployments that have not been removed, sorted by name. */
+    CompletionStage<List<DeploymentStatus>> list();
+
+    /**
+     * Returns the last 20 generations, the current one first, from this node's records.
+     *
+     * @throws OverlayException if the name has never been deployed
+     */
+    List<DeploymentGeneration> history(String name);
+
+    /** Returns whether this node, or one that it follows, has deployed the name and not removed it. */
+    boolean isDeployed(String name);
+
+    /** Lets the current wave finish, and starts no other. */
+    CompletionStage<DeploymentStatus> pause(String name);
+
+    /**
+     * Continues a rollout with this node as its driver. Also promotes the canaries, and retries the members of a failed rollout.
+     *
+     * @param ignoreOffline whether the targets that do not respond stop counting towards {@link DeployOptions#minReachable}
+     */
+    CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline);
+
+    /**
+     * Returns all targets to a version that was stable, in batches. Ends a rollout in progress.
+     *
+     * @param version a prefix of a version ID in the history; empty for the version before the desired one
+     */
+    CompletionStage<DeploymentStatus> rollback(String name, Optional<String> version);
+
+    /** Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. */
+    CompletionStage<DeploymentStatus> verify(String name);
+
+    /** Has the members verify their files, replace modified copies, and retry a failed activation, in batches. */
+    CompletionStage<DeploymentStatus> repair(String name);
+
+    /**
+     * Ends a deployment. No hook runs.
+     *
+     * @param deleteFiles whether the targets delete the name and its versions. Shared paths always remain
+     */
+    CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles);
+}

@@ -1,0 +1,52 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.release.DeployedName;
+import dev.banyan.overlay.release.ReceiveStorage;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The collaborators of the deployments of one group.
+ *
+ * @param ownStore where this node keeps the versions that it deploys, if it has no receive directory
+ */
+record DeployContext(
+        DeployHost host,
+        DeploymentRecords records,
+        ReceiveStorage storage,
+        Optional<Path> ownStore,
+        DeployThread thread) {
+    String self() {
+        return host.self().name();
+    }
+
+    DeploySettings settings() {
+        return records.settings();
+    }
+
+    /** The directory that holds this node's versions. */
+    Optional<Path> directory() {
+        return storage.directory().or(() -> ownStore);
+    }
+
+    Optional<DeployedName> versionsOf(String name) {
+        return directory().map(directory -> storage.directories().deployed(directory, name));
+    }
+
+    Ledger trusted(String name) {
+        return records.trusted(host.group(), name);
+    }
+
+    Ledger displayed(String name) {
+        return records.displayed(host.group(), name);
+    }
+
+    /** Whether labels meet a selector in the form of {@link Intent#selector}. */
+    static boolean matches(String selector, Map<String, String> labels) {
+        return selector.isEmpty() || Selector.parse(selector).matches(labels);
+    }
+}

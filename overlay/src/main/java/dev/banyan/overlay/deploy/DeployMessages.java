@@ -1,0 +1,155 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Permits;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.deploy.core.Tickets;
+import dev.banyan.overlay.digest.FieldReader;
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.release.core.VersionId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The queries between members, and their codecs. They are not signed, so every text is bounded and every field validated. */
+final class DeployMessages {
+    /** Deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
+    static final int PROBES_MAX = 8;
+
+    private static final int LIST_MAX = 16;
+    private static final int DETAIL_CHARS_MAX = 300;
+
+    /**
+     * Asks for a member's report on a deployment.
+     *
+     * @param author the node whose record the member must follow
+     * @param verify whether the member is to read its files
+     */
+    record Probe(String name, String author, String selector, boolean verify) {}
+
+    /** A version that a generation needs. A member sends it to the root, which asks all members about it. */
+    record Want(String name, Content content, String generation) {}
+
+    /** Tells a holder to send a version. The recipients are salted with the version ID. */
+    record Order(String name, Content content, Tickets recipients) {}
+
+    static final TopicCodec<List<Probe>> PROBES = codec(
+            (out, probes) -> out.list(
+                    probes,
+                    (fields, probe) -> fields.text(probe.name())
+                            .text(probe.author())
+                            .text(probe.selector())
+                            .flag(probe.verify())),
+            in -> in.list(PROBES_MAX, one -> new Probe(one.text(), one.text(), selector(one), one.flag())));
+
+    static final TopicCodec<List<Report>> REPORTS = codec(
+            (out, reports) -> out.list(reports, DeployMessages::write),
+            in -> in.list(PROBES_MAX, DeployMessages::report));
+
+    static final TopicCodec<Want> WANT = codec(
+            (out, want) -> {
+                LedgerCodec.write(out.text(want.name()), want.content());
+                out.text(want.generation());
+            },
+            in -> new Want(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
+
+    static final TopicCodec<SupplyPlan.Holding> HOLDING = codec(
+            (out, holding) -> out.flag(holding.holds())
+                    .flag(holding.sending())
+                    .text(holding.demand().need().name())
+                    .texts(holding.demand().failedHolders()),
+            in -> new SupplyPlan.Holding(
+                    in.flag(),
+                    in.flag(),
+                    new SupplyPlan.Demand(SupplyPlan.Need.valueOf(in.text()), in.texts(LIST_MAX))));
+
+    static final TopicCodec<Order> ORDER = codec(
+            (out, order) -> {
+                LedgerCodec.write(out.text(order.name()), order.content());
+                out.bytes(LedgerCodec.bytes(order.recipients()));
+            },
+            in -> new Order(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.tickets(in)));
+
+    static final TopicCodec<Permits.Request> PERMIT = codec(
+            (out, request) -> out.text(request.queue())
+                    .text(request.member())
+                    .text(request.use().name())
+                    .number(request.limit())
+                    .number(request.maxFailures()),
+            in -> new Permits.Request(
+                    shortText(in), shortText(in), Permits.Use.valueOf(in.text()), (int) in.number(), (int)
+                            in.number()));
+
+    static final TopicCodec<Permits.Reply> REPLY = codec(
+            (out, reply) -> out.flag(reply.granted()).number(reply.retryNanos()).text(reply.blocker()),
+            in -> new Permits.Reply(in.flag(), in.number(), shortText(in)));
+
+    private DeployMessages() {}
+
+    private static void write(FieldWriter out, Report report) {
+        out.text(report.state().name())
+                .text(report.token())
+                .text(report.version().isEmpty() ? "" : VersionId.abbreviate(report.version()))
+                .text(UntrustedText.abbreviate(report.detail().replaceAll("\\p{Cc}", " "), DETAIL_CHARS_MAX))
+                .texts(report.output())
+                .texts(report.flags().stream().map(Report.Flag::name).toList());
+    }
+
+    private static Report report(FieldReader in) {
+        Report.State state = Report.State.valueOf(in.text());
+        String token = shortText(in);
+        String version = shortText(in);
+        String detail = shortText(in);
+        List<String> output = HookRun.ended(0, in.texts(LIST_MAX)).output();
+        List<String> flags = in.texts(LIST_MAX);
+        return new Report(
+                state,
+                token,
+                version,
+                detail,
+                output,
+                Stream.of(Report.Flag.values())
+                        .filter(flag -> flags.contains(flag.name()))
+                        .collect(Collectors.toSet()));
+    }
+
+    private static String shortText(FieldReader in) {
+        return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
+    }
+
+    private static String selector(FieldReader in) {
+        String text = in.text();
+        return text.isEmpty() ? text : Selector.parse(text).toString();
+    }
+
+    private static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
+        return new TopicCodec<T>() {
+            @Override
+            public ByteBuffer encode(T value) {
+                FieldWriter out = new FieldWriter();
+                writer.accept(out, value);
+                return ByteBuffer.wrap(out.toBytes());
+            }
+
+            @Override
+            public T decode(ByteBuffer bytes) throws IOException {
+                byte[] copy = new byte[bytes.remaining()];
+                bytes.get(copy);
+                try {
+                    return reader.apply(new FieldReader(copy));
+                } catch (IllegalArgumentException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,127 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.QueryResult;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.state.QueryService;
+import dev.banyan.tree.config.Names;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks all members for their reports, and responds for this one. Thread-safe; no method blocks. */
+final class MemberSurveys {
+    /** The detail of the report that stands for a member without deployments. */
+    static final String EARLIER_RELEASE = "it runs an earlier release of Banyan; upgrade it";
+
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
+    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+
+    private final DeployContext context;
+    private final Questions<List<DeployMessages.Probe>, List<Report>> query;
+
+    /** The surveys in progress, which a driver, commands and consoles share. */
+    private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> running = new ConcurrentHashMap<>();
+
+    /** @param responder is called on the event loop */
+    MemberSurveys(DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
+        this.context = context;
+        this.query = queries.reserved(
+                QueryService.RESERVED + "deploy-report", DeployMessages.PROBES, DeployMessages.REPORTS);
+        query.answerLater(probes ->
+                CompletableFuture.completedStage(probes.stream().map(responder).toList()));
+    }
+
+    /** The time that a query waits for members that do not respond. */
+    static Duration timeout(DeployHost host) {
+        return Collections.max(List.of(
+                TIMEOUT_MIN,
+                Collections.min(List.of(
+                        TIMEOUT_MAX, TIME_PER_MEMBER.multipliedBy(host.members().size())))));
+    }
+
+    /** The pause between the surveys of a driver, or of a caller that waits. */
+    static Duration interval(DeployHost host) {
+        return Duration.ofMillis(150L + host.members().size());
+    }
+
+    /** The probe for the members' states in a generation. */
+    static DeployMessages.Probe probe(String name, Generation head, boolean verify) {
+        return new DeployMessages.Probe(
+                name, head.progress().turn().driver(), head.intent().selector(), verify);
+    }
+
+    CompletableFuture<Survey> ask(DeployMessages.Probe probe) {
+        return ask(List.of(probe)).thenApply(surveys -> surveys.get(0));
+    }
+
+    /** Returns one survey for each probe, of which there may be {@link DeployMessages#PROBES_MAX}. */
+    CompletableFuture<List<Survey>> ask(List<DeployMessages.Probe> probes) {
+        CompletableFuture<List<Survey>> result = new CompletableFuture<>();
+        CompletableFuture<List<Survey>> shared = running.putIfAbsent(probes, result);
+        if (shared != null) {
+            return shared;
+        }
+        var unused = CompletableFuture.completedFuture(probes)
+                .thenCompose(all -> query.query(all, timeout(context.host()), List.of()))
+                .thenApply(answers -> IntStream.range(0, probes.size())
+                        .mapToObj(index -> survey(probes.get(index), index, answers))
+                        .toList())
+                .whenComplete((surveys, failure) -> {
+                    running.remove(probes);
+                    if (failure == null) {
+                        result.complete(surveys);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return result;
+    }
+
+    private Survey survey(DeployMessages.Probe probe, int index, QueryResult<List<Report>> result) {
+        SortedMap<String, Report> reports = new TreeMap<>();
+        result.answers().byMember().forEach((member, all) -> {
+            if (index < all.size() && Names.NODE.matcher(member).matches()) {
+                reports.put(member, all.get(index));
+            }
+        });
+        result.answers().without().stream()
+                .filter(member -> !result.failures().containsKey(member)
+                        && Names.NODE.matcher(member).matches())
+                .forEach(member -> reports.put(member, Report.of(Report.State.REFUSED, EARLIER_RELEASE)));
+        // Without a selector, the labels do not tell a deployer that is gone from a target. The record does.
+        Set<String> deployers = probe.selector().isEmpty()
+                ? context.displayed(probe.name()).generations().stream()
+                        .map(one -> one.intent().author())
+                        .collect(Collectors.toSet())
+                : Set.of();
+        List<String> silent = Stream.of(
+                        result.answers().silent(),
+                        result.failures().keySet(),
+                        context.host().vanished())
+                .flatMap(Collection::stream)
+                .filter(member -> !reports.containsKey(member)
+                        && !deployers.contains(member)
+                        && Names.NODE.matcher(member).matches())
+                .filter(member ->
+                        DeployContext.matches(probe.selector(), context.host().labelsOf(member)))
+                .distinct()
+                .sorted()
+                .toList();
+        return new Survey(reports, silent, context.host().sites());
+    }
+}

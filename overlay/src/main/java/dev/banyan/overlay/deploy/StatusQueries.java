@@ -1,0 +1,144 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.core.Driver;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Survey;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Computes the status of deployments from this node's records and from surveys. Thread-safe; no method blocks. */
+final class StatusQueries {
+    /** Deployments for which the time of the last change is remembered. */
+    private static final int NAMES_MAX = 1000;
+
+    private record Change(String token, long sinceNanos) {}
+
+    private final DeployContext context;
+    private final MemberSurveys surveys;
+    private final Map<String, Change> changes = new ConcurrentHashMap<>();
+
+    StatusQueries(DeployContext context, MemberSurveys surveys) {
+        this.context = context;
+        this.surveys = surveys;
+    }
+
+    /** Returns a ledger that is not empty. */
+    Ledger ledger(String name) {
+        Ledger ledger = context.displayed(name);
+        if (ledger.head().isEmpty()) {
+            throw new OverlayException("there is no deployment named " + name + "; 'banyan deployments' lists them");
+        }
+        return ledger;
+    }
+
+    private DeployMessages.Probe probe(String name, boolean verify) {
+        return MemberSurveys.probe(name, ledger(name).head().orElseThrow(), verify);
+    }
+
+    CompletableFuture<DeploymentStatus> status(String name) {
+        return CompletableFuture.completedFuture(name).thenCompose(known -> {
+            DeployMessages.Probe probe = probe(name, false);
+            return surveys.ask(probe)
+                    .thenCompose(survey -> probe.equals(probe(name, false))
+                            ? CompletableFuture.completedFuture(
+                                    view(name, survey).status())
+                            : status(name));
+        });
+    }
+
+    CompletableFuture<DeploymentStatus> status(String name, String id) {
+        return status(name).thenApply(current -> {
+            if (current.generation().id().equals(id)) {
+                return current;
+            }
+            Ledger ledger = ledger(name);
+            return StatusView.past(
+                    name,
+                    ledger,
+                    ledger.find(id)
+                            .orElseThrow(() ->
+                                    new OverlayException("generation " + id + " is not in the history of " + name)));
+        });
+    }
+
+    CompletableFuture<List<DeploymentStatus>> list() {
+        List<DeployMessages.Probe> probes = context
+                .records()
+                .displayedNames(context.host().group())
+                .stream()
+                .flatMap(name ->
+                        context.displayed(name).live().map(head -> MemberSurveys.probe(name, head, false)).stream())
+                .toList();
+        CompletableFuture<List<DeploymentStatus>> all = CompletableFuture.completedFuture(List.of());
+        for (int from = 0; from < probes.size(); from += DeployMessages.PROBES_MAX) {
+            List<DeployMessages.Probe> part =
+                    probes.subList(from, Math.min(probes.size(), from + DeployMessages.PROBES_MAX));
+            all = all.thenCombine(
+                    surveys.ask(part),
+                    (earlier, answers) -> Stream.concat(
+                                    earlier.stream(),
+                                    IntStream.range(0, part.size())
+                                            .mapToObj(index -> view(
+                                                            part.get(index).name(), answers.get(index))
+                                                    .status()))
+                            .toList());
+        }
+        return all;
+    }
+
+    private StatusView view(String name, Survey survey) {
+        Ledger ledger = ledger(name);
+        String token = ledger.head().orElseThrow().token();
+        long nowNanos = context.host().nowNanos();
+        if (changes.size() > NAMES_MAX) {
+            changes.clear();
+        }
+        Change change = changes.merge(
+                name,
+                new Change(token, nowNanos),
+                (known, fresh) -> known.token().equals(token) ? known : fresh);
+        return StatusView.of(name, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE.toNanos());
+    }
+
+    CompletableFuture<DeploymentStatus> verify(String name) {
+        return CompletableFuture.completedFuture(name)
+                .thenCompose(known -> surveys.ask(probe(name, true)))
+                .thenCompose(started -> poll(
+                        () -> surveys.ask(probe(name, false)),
+                        survey -> survey.reports().values().stream()
+                                .noneMatch(report -> report.is(Report.Flag.VERIFYING))))
+                .thenApply(survey -> view(name, survey).status());
+    }
+
+    /** Repeats a query until its result meets a condition. */
+    <T> CompletableFuture<T> poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        poll(query, isFinal, result);
+        return result;
+    }
+
+    /** A chain of composed futures would grow for as long as a rollout is paused. */
+    private <T> void poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal, CompletableFuture<T> result) {
+        var unused = context.thread()
+                .call(MemberSurveys.interval(context.host()), () -> query)
+                .thenCompose(Supplier::get)
+                .whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
+                    } else if (isFinal.test(value)) {
+                        result.complete(value);
+                    } else {
+                        poll(query, isFinal, result);
+                    }
+                });
+    }
+}

@@ -1,0 +1,198 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.DeploymentState;
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.deploy.core.Targets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Converts a ledger and a survey to the types of the API.
+ *
+ * @param isRecent whether the head has changed so recently that members may not have received it yet
+ */
+record StatusView(String name, Ledger ledger, Generation head, Survey survey, boolean isRecent) {
+    static StatusView of(String name, Ledger ledger, Survey survey, boolean isRecent) {
+        Generation head = ledger.head().orElseThrow();
+        return new StatusView(name, ledger, head, survey.relativeTo(head), isRecent);
+    }
+
+    DeploymentStatus status() {
+        boolean isSettled = survey.reports().values().stream().noneMatch(this::isUnsettled);
+        DeploymentState state = state(ledger, head);
+        String reason = reason(head);
+        if (head.phase().isDriven() && !isDriven()) {
+            state = DeploymentState.PAUSED;
+            reason = "its driver " + head.progress().turn().driver() + " has stopped or does not respond";
+        } else if (head.reverts() && !isSettled) {
+            state = DeploymentState.ROLLING_BACK;
+        }
+        Targets targets = head.progress().targets().updated(survey);
+        return status(
+                name,
+                head,
+                state,
+                reason,
+                head.intent().removes() ? List.of() : members(targets),
+                targets.unnamed(),
+                isSettled || head.intent().removes());
+    }
+
+    /** The status of a generation that is no longer current. */
+    static DeploymentStatus past(String name, Ledger ledger, Generation generation) {
+        DeploymentState state = state(ledger, generation);
+        Intent current = ledger.head().orElseThrow().intent();
+        String reason = state == DeploymentState.SUPERSEDED
+                ? "superseded by generation " + current.number() + " (" + action(current) + ") from " + current.author()
+                : reason(generation);
+        return status(name, generation, state, reason, List.of(), 0, true);
+    }
+
+    private static DeploymentStatus status(
+            String name,
+            Generation generation,
+            DeploymentState state,
+            String reason,
+            List<DeploymentStatus.Member> members,
+            int unnamed,
+            boolean settled) {
+        Progress progress = generation.progress();
+        List<DeploymentStatus.Failure> failures = progress.failures().stream()
+                .map(one -> new DeploymentStatus.Failure(one.member(), one.wave(), one.detail(), one.output()))
+                .toList();
+        return new DeploymentStatus(
+                name,
+                generation(generation, state),
+                reason,
+                progress.turn().driver(),
+                progress.waves().count(),
+                progress.waves().sizes(),
+                members,
+                unnamed,
+                failures,
+                settled,
+                List.of());
+    }
+
+    static List<DeploymentGeneration> history(Ledger ledger) {
+        return ledger.generations().stream()
+                .map(one -> generation(one, state(ledger, one)))
+                .toList();
+    }
+
+    private static DeploymentGeneration generation(Generation generation, DeploymentState state) {
+        Intent intent = generation.intent();
+        return new DeploymentGeneration(
+                intent.number(),
+                intent.id(),
+                action(intent),
+                state,
+                intent.desired().version(),
+                generation.lastStable().map(Content::version).orElse(""),
+                intent.selector(),
+                intent.author(),
+                Instant.ofEpochMilli(intent.createdMillis()),
+                intent.message());
+    }
+
+    private static String action(Intent intent) {
+        return intent.removes() ? "remove" : intent.kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The state as far as the ledger shows it. */
+    private static DeploymentState state(Ledger ledger, Generation generation) {
+        Generation winner = ledger.generations().stream()
+                .filter(one -> one.intent().number() == generation.intent().number())
+                .findFirst()
+                .orElse(generation);
+        boolean isCurrent = ledger.head().filter(generation::equals).isPresent();
+        if (!winner.equals(generation)
+                || (!isCurrent && !generation.phase().isFinal() && generation.phase() != Progress.Phase.FAILED)) {
+            return DeploymentState.SUPERSEDED;
+        }
+        return switch (generation.phase()) {
+            case RUNNING ->
+                generation.progress().waves().count() == 0 ? DeploymentState.STAGING : DeploymentState.ROLLING_OUT;
+            case UNREACHABLE, PAUSED -> DeploymentState.PAUSED;
+            case HELD -> DeploymentState.AWAITING_PROMOTION;
+            case FAILED -> DeploymentState.FAILED;
+            case ABORTED ->
+                generation.intent().stable().isPresent() ? DeploymentState.ROLLED_BACK : DeploymentState.FAILED;
+            case COMPLETE ->
+                generation.intent().removes()
+                        ? DeploymentState.REMOVED
+                        : generation.reverts() ? DeploymentState.ROLLED_BACK : DeploymentState.SUCCEEDED;
+        };
+    }
+
+    private static String reason(Generation generation) {
+        Progress progress = generation.progress();
+        String failed = progress.failures().stream()
+                .findFirst()
+                .map(first -> first.member() + ": " + first.detail()
+                        + (first.output().isEmpty()
+                                ? ""
+                                : ": " + first.output().get(first.output().size() - 1)))
+                .orElse("");
+        return switch (generation.phase()) {
+            case UNREACHABLE ->
+                "fewer than "
+                        + Math.max(1, generation.intent().strategy().gate().minReachable())
+                        + " % of the known targets respond";
+            case PAUSED -> "paused by " + progress.turn().driver();
+            case FAILED -> "paused after a failure on " + failed;
+            case ABORTED -> "failed on " + failed;
+            case RUNNING, HELD, COMPLETE -> "";
+        };
+    }
+
+    private boolean isDriven() {
+        return Optional.ofNullable(survey.reports().get(head.progress().turn().driver()))
+                .filter(report -> report.is(Report.Flag.DRIVES))
+                .isPresent();
+    }
+
+    private boolean isUnsettled(Report report) {
+        return report.is(Report.Flag.VERIFYING)
+                || switch (report.state()) {
+                    case BEHIND -> isRecent;
+                    case WAITING, FETCHING, STAGED, ACTIVATING -> !report.is(Report.Flag.STALLED);
+                    case OTHER, REFUSED, CURRENT, DRIFTED, FAILED, UNCHANGED -> false;
+                };
+    }
+
+    private List<DeploymentStatus.Member> members(Targets targets) {
+        SortedMap<String, DeploymentStatus.Member> members = new TreeMap<>();
+        targets.missed()
+                .keySet()
+                .forEach(member -> members.put(
+                        member,
+                        new DeploymentStatus.Member(member, DeploymentStatus.MemberState.OFFLINE, "", "", List.of())));
+        survey.reports().forEach((member, report) -> {
+            if (report.state() != Report.State.OTHER) {
+                members.put(
+                        member,
+                        new DeploymentStatus.Member(
+                                member,
+                                DeploymentStatus.MemberState.valueOf(
+                                        report.state().name()),
+                                report.version(),
+                                report.detail(),
+                                report.output()));
+            }
+        });
+        return List.copyOf(members.values());
+    }
+}

@@ -1,0 +1,72 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.deploy.DeployHost;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.release.ReleaseSender;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Gives deployments access to the current session of a group. Any thread. */
+record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements DeployHost {
+    @Override
+    public String group() {
+        return member.name();
+    }
+
+    @Override
+    public NodeId self() {
+        return member.context().host().self();
+    }
+
+    @Override
+    public long nowNanos() {
+        return member.context().host().nanoClock().getAsLong();
+    }
+
+    @Override
+    public Map<String, String> labels() {
+        return memberLabels.own();
+    }
+
+    @Override
+    public Map<String, String> labelsOf(String other) {
+        return memberLabels.of(other);
+    }
+
+    @Override
+    public Set<String> members() {
+        return member.memberNames();
+    }
+
+    @Override
+    public List<String> vanished() {
+        return member.vanished().stream().map(NodeId::name).toList();
+    }
+
+    @Override
+    public Map<String, String> sites() {
+        return member.sites();
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> root() {
+        GroupContext session = member.context();
+        return session.ask(answer -> answer.complete(
+                session.core().attachment().root().map(root -> root.id().name())));
+    }
+
+    @Override
+    public ReleaseSender sender() {
+        return member.sender();
+    }
+
+    @Override
+    public FileChannel temporaryFile(String name) {
+        return member.sender().spoolFile(name);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Installed;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member's state of a deployed name, stored beside its versions. The components, including those of the nested records, are JSON fields on disk.
+ *
+ * @param group the group in which the name is deployed
+ * @param pinned the versions that are not pruned
+ */
+public record DeploymentFile(int format, String group, List<Content> pinned, Optional<Installed> installed) {
+    private static final int FORMAT = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
+
+    public DeploymentFile {
+        Objects.requireNonNull(group, "group");
+        pinned = List.copyOf(pinned);
+    }
+
+    /** A file in the current format. */
+    public static DeploymentFile of(String group, List<Content> pinned, Optional<Installed> installed) {
+        return new DeploymentFile(FORMAT, group, pinned, installed);
+    }
+
+    /** Empty if there is none or it is damaged. The deployment's record then restores it. */
+    static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
+        Path file = layout.deploymentFile();
+        try {
+            DeploymentFile stored = JsonFile.read(file, DeploymentFile.class);
+            JsonFile.requireFormat(stored.format(), FORMAT);
+            return Optional.of(stored);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package dev.banyan.overlay.release;
+
+import dev.banyan.overlay.bulk.disk.CommitGuard;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Links paths of one version to storage that outlives it. Idempotent at every step, and nothing is deleted. Blocking.
+ *
+ * <pre>
+ * NAME.shared/logs               the shared storage
+ * NAME.versions/2/files/logs     a link to it
+ * NAME.versions/2/shipped/logs   the version's own logs, if it has any; verification and transfers read them here
+ * NAME.versions/2/shared         the list of linked paths
+ * </pre>
+ *
+ * @param holder the directory of the version
+ */
+record SharedPaths(Path holder) {
+    static final String SUFFIX = ".shared";
+
+    private static final String SHIPPED = "shipped";
+    private static final String LIST = "shared";
+
+    /** The location of a path of the manifest. */
+    Path original(Path relative) {
+        Path shipped = holder.resolve(SHIPPED);
+        boolean isMoved = shipped.toFile().exists()
+                && !relative.toString().isEmpty()
+                && Files.exists(shipped.resolve(relative), LinkOption.NOFOLLOW_LINKS);
+        return (isMoved ? shipped : Versions.filesIn(holder)).resolve(relative);
+    }
+
+    /** The paths that are linked. */
+    List<String> linked() throws IOException {
+        return Files.exists(holder.resolve(LIST))
+                ? List.of(JsonFile.read(holder.resolve(LIST), String[].class))
+                : List.of();
+    }
+
+    /** Whether the links are those of these paths. */
+    boolean areLinked(List<String> paths) throws IOException {
+        return linked().equals(paths)
+                && paths.stream()
+                        .allMatch(path ->
+                                Files.isSymbolicLink(Versions.filesIn(holder).resolve(path)));
+    }
+
+    /**
+     * Links exactly these paths.
+     *
+     * @param name the deployed name, beside which the storage is
+     * @param running the files of the current version. Storage that does not exist yet starts with their content, so that uploads survive
+     */
+    void link(Path name, List<String> paths, Optional<Path> running) throws IOException {
+        Path storage = name.resolveSibling(name.getFileName() + SUFFIX);
+        List<String> before = linked();
+        for (String path : before) {
+            if (!paths.contains(path)) {
+                unlink(Path.of(path), storage);
+            }
+        }
+        if (!before.equals(paths)) {
+            JsonFile.write(holder.resolve(LIST), paths);
+        }
+        for (String path : paths) {
+            Path relative = Path.of(path);
+            Path inVersion = createParents(Versions.filesIn(holder), relative);
+            if (!isLink(inVersion, storage.resolve(relative))) {
+                Optional<Path> initial = Stream.concat(running.stream(), Stream.of(Versions.filesIn(holder)))
+                        .filter(files -> isPlain(files, relative))
+                        .map(files -> files.resolve(relative))
+                        .findFirst();
+                create(storage, relative, initial, path.endsWith("/"));
+                replace(inVersion, relative, storage);
+            }
+        }
+    }
+
+    private static Path linkText(Path link, Path shared) {
+        return Objects.requireNonNull(link.getParent()).relativize(shared);
+    }
+
+    private static boolean isLink(Path link, Path shared) throws IOException {
+        return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
+    }
+
+    /** Whether a path exists and involves no link, which could lead out of the version. */
+    private static boolean isPlain(Path root, Path relative) {
+        for (int count = 1; count <= relative.getNameCount(); count++) {
+            if (Files.isSymbolicLink(root.resolve(relative.subpath(0, count)))) {
+                return false;
+            }
+        }
+        return Files.exists(root.resolve(relative));
+    }
+
+    private void replace(Path inVersion, Path relative, Path storage) throws IOException {
+        whileWritable(inVersion, () -> {
+            if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
+                // If the link has been replaced since an earlier activation, the original is already there.
+                Files.move(
+                        inVersion,
+                        Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                                ? holder.resolve("displaced-" + UUID.randomUUID())
+                                : shipped);
+            }
+            Files.createSymbolicLink(inVersion, linkText(inVersion, storage.resolve(relative)));
+        });
+    }
+
+    private void unlink(Path relative, Path storage) throws IOException {
+        Path inVersion = createParents(Versions.filesIn(holder), relative);
+        Path shipped = holder.resolve(SHIPPED).resolve(relative);
+        whileWritable(inVersion, () -> {
+            if (isLink(inVersion, storage.resolve(relative))) {
+                Files.delete(inVersion);
+            }
+            if (Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(shipped, inVersion);
+            }
+        });
+        for (Path parent = relative.getParent();
+                parent != null
+                        && holder.resolve(SHIPPED).resolve(parent).toFile().delete(); ) {
+            parent = parent.getParent();
+        }
+    }
+
+    /** A build may have made the directory that contains the path read-only. */
+    private static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
+        File parent = Objects.requireNonNull(path.getParent()).toFile();
+        boolean isOpened = !parent.canWrite() && parent.setWritable(true);
+        try {
+            step.run();
+        } finally {
+            if (isOpened && !parent.setWritable(false)) {
+                LoggerFactory.getLogger(SharedPaths.class).warn("cannot make {} read-only again", parent);
+            }
+        }
+    }
+
+    /** Returns the resolved path, after creating the directories above it without following a link. */
+    private static Path createParents(Path root, Path relative) throws IOException {
+        for (int count = 1; count < relative.getNameCount(); count++) {
+            Path parent = root.resolve(relative.subpath(0, count));
+            if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
+                whileWritable(parent, () -> VersionLayout.openToAll(Files.createDirectory(parent)));
+            } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
+                throw new StoreException(
+                        StoreException.Kind.NAME_REFUSED,
+                        "cannot share " + relative + ": " + relative.subpath(0, count)
+                                + " is a link or a file in this version; share that path instead");
+            }
+        }
+        return root.resolve(relative);
+    }
+
+    /** Creates the storage unless it exists. The operator may have replaced any part of it with a link, for example to a network mount. */
+    private static void create(Path storage, Path relative, Optional<Path> initial, boolean isDirectory)
+            throws IOException {
+        Path shared = storage.resolve(relative);
+        if (Files.exists(shared, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        for (int count = 0; count < relative.getNameCount(); count++) {
+            Path parent = count == 0 ? storage : storage.resolve(relative.subpath(0, count));
+            if (!Files.isDirectory(parent)) {
+                VersionLayout.openToAll(Files.createDirectory(parent));
+            }
+        }
+        if (initial.isPresent()) {
+            Path partial = shared.resolveSibling(".banyan-partial");
+            RecursiveDelete.delete(partial);
+            copy(initial.get(), partial);
+            Files.move(partial, shared, StandardCopyOption.ATOMIC_MOVE);
+        } else if (isDirectory || !String.valueOf(relative.getFileName()).contains(".")) {
+            VersionLayout.openToAll(Files.createDirectory(shared));
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        BasicFileAttributes attributes =
+                Files.readAttributes(from, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (attributes.isOther()) {
+            return;
+        }
+        Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+        if (attributes.isDirectory()) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
+                for (Path child : children) {
+                    Path copy = to.resolve(child.getFileName());
+                    whileWritable(copy, () -> copy(child, copy));
+                }
+            }
+        }
+    }
+}

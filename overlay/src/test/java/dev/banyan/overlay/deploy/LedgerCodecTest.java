@@ -1,0 +1,160 @@
+package dev.banyan.overlay.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Failure;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Strategy;
+import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.overlay.deploy.core.Tickets;
+import dev.banyan.overlay.deploy.core.Waves;
+import dev.banyan.overlay.digest.FieldReader;
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.tree.Cases;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LedgerCodecTest {
+    /** A record as format 1 stores it. Later versions must decode these bytes. */
+    private static final String STORED = """
+            AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAGneJxdUkuKFEEQrWmnnQEXCrNy1xcYyH9GLMRZqIMgrQgKrjQzI8IuLadkPuoRBryI
+            R/AWnsGFIJ7CrOlq7amAJB4vXmS+yMymaXY/pPakqfls1X+seadZx5DvqOuhK3fzwcNnT56+qmgvX7QdHVZy5+uPX6uhaf6o/bIY
+            VPunfcf3PnOu+MhmKSagR8cSHBoDjCm6nLJSopxhKajJp1KCZGarkwXDoMgZCyA87KEtCtpadAiGSKdQe4SiTxoImdE7i1ahK2AL
+            cfHiInsbPLLzIeb1UDd+N1vj7Xb927MRHykTFSVHKRWvnViVubCPAAliopiheq0TxECKIgepapeDllyceMYrk2Bsde81l5ALQpLE
+            VqWskatfitoNMxA4IfIQvWC17TFbDCigIkxNbpsd4u4Ibn3fMAeX6/znzUjMNhUz6Z39f7FNaW9Yz18sl4+XxxP1lXw2IefDw/58
+            9/rTy/un366xg/KgPfRS7yyHIFIgiAXa2qCWQ4aQTbQi1klhjdNDRzyv/2b4Vv+M3D5f8WLV9+8XktqOadTtn/SL85Q7/gvGYn9e
+            """;
+
+    private static final Strategy STRATEGY = new Strategy(
+            1,
+            25,
+            true,
+            Duration.ofSeconds(3),
+            true,
+            false,
+            new Strategy.Gate(Duration.ofSeconds(5), Duration.ofMinutes(1), 2, true, 50),
+            1);
+
+    private static Content content(String seed, String... shared) {
+        return new Content(Sha256.hex(seed), Sha256.hex(seed + "!"), 1000, false, "", List.of(shared));
+    }
+
+    private static Generation generation(int number, Content content, int targets) {
+        List<String> names = IntStream.range(0, targets)
+                .mapToObj(index -> "i-" + Sha256.hex("" + index).substring(0, 17))
+                .toList();
+        SortedMap<String, Integer> missed = new TreeMap<>();
+        names.forEach(name -> missed.put(name, missed.size() < 3 ? 1 : 0));
+        Intent intent = new Intent(
+                number,
+                "%016x".formatted(number),
+                Intent.Kind.DEPLOY,
+                "build-1",
+                1_700_000_000_000L,
+                "Fix " + number,
+                "role=web",
+                content,
+                Optional.of(content("v" + (number - 1))),
+                STRATEGY);
+        Waves waves = new Waves(
+                2,
+                List.of(1, 5),
+                Tickets.of(intent.id(), names.stream().limit(Tickets.SIZE_MAX).toList()),
+                false,
+                true,
+                5);
+        return new Generation(
+                intent,
+                new Progress(
+                        new Progress.Turn(2, "build-2", 7),
+                        Progress.Phase.RUNNING,
+                        1,
+                        false,
+                        waves,
+                        new Targets(missed, 0),
+                        List.of(new Failure("web-1", 2, "the hook failed", List.of("no table")))));
+    }
+
+    private static LedgerCodec.Entry entry(int generations, int targets) {
+        return new LedgerCodec.Entry(
+                "main",
+                "shop",
+                new Ledger(IntStream.rangeClosed(1, generations)
+                        .mapToObj(number -> generation(number, content("v" + number, "logs"), targets))
+                        .toList()));
+    }
+
+    @Test
+    void aStoredRecordOfFormatOneIsReadWhole() {
+        assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode(STORED))).isEqualTo(entry(1, 2));
+    }
+
+    @Test
+    void aFullHistorySurvivesEncoding() {
+        assertThat(LedgerCodec.decode(LedgerCodec.encode(entry(20, 100)))).isEqualTo(entry(20, 100));
+    }
+
+    @Test
+    void aLargeFleetKeepsItsWaveItsCountItsOfflineNamesAndItsHistory() {
+        Ledger ledger = entry(20, 10_000).ledger();
+        Ledger read = LedgerCodec.decode(LedgerCodec.encode(new LedgerCodec.Entry("main", "shop", ledger)))
+                .ledger();
+        Progress progress = read.head().orElseThrow().progress();
+        assertThat(read.generations()).hasSize(20);
+        assertThat(progress.waves())
+                .isEqualTo(ledger.head().orElseThrow().progress().waves());
+        assertThat(progress.targets().known()).isEqualTo(10_000);
+        assertThat(progress.targets().missed().values())
+                .filteredOn(missed -> missed == 1)
+                .hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../etc", "/etc", "a/../../b", ""})
+    void aSharedPathOutsideTheVersionIsRejected(String path) {
+        byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(
+                "main", "shop", new Ledger(List.of(generation(1, content("v", path), 1)))));
+        assertThatThrownBy(() -> LedgerCodec.decode(body)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void damagedFieldsAreDecodedOrRejectedButCauseNoOtherFailure() throws IOException {
+        FieldReader outer = new FieldReader(LedgerCodec.encode(entry(2, 3)));
+        String format = outer.text();
+        byte[] fields = new InflaterInputStream(new ByteArrayInputStream(outer.bytes())).readAllBytes();
+        Random random = new Random(1);
+        int rejected = 0;
+        for (int round = 0; round < Cases.damagedMessages() / 10; round++) {
+            byte[] damaged = fields.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
+            try {
+                LedgerCodec.decode(new FieldWriter()
+                        .text(format)
+                        .bytes(new DeflaterInputStream(new ByteArrayInputStream(damaged)).readAllBytes())
+                        .toBytes());
+            } catch (IllegalArgumentException e) {
+                rejected++;
+            }
+        }
+        assertThat(rejected).isPositive();
+    }
+}
