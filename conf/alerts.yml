@@ -80,6 +80,25 @@ groups:
             Run "banyan transfers" on the node to see the reason, usually a full disk or a member that is gone. Fix it
             and send the file again; members that already have it receive no data.
 
+      - alert: BanyanDeploymentBehind
+        expr: banyan_deployment_behind == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Node {{ $labels.instance }} does not run the desired version of {{ $labels.deployment }}'
+          action: >-
+            Run "banyan deployments NAME" to see the cause. After you have fixed it, "banyan deployments NAME --repair"
+            restores modified files and retries a failed hook.
+
+      - alert: BanyanRolloutUnfinished
+        expr: max by (job, deployment) (banyan_deployment_rollout_unfinished) == 1
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The rollout of {{ $labels.deployment }} has not finished'
+          action: >-
+            Run "banyan deployments NAME" to see why it is paused. Then resume it, or roll it back.
+
       - alert: BanyanDamagedData
         expr: increase(banyan_transfer_rejected_chunks_total[1h]) > 0
         labels: { severity: warning }

@@ -6,6 +6,8 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Failures;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.OwnLogging;
+import dev.banyan.server.cli.deploy.DeployCommand;
+import dev.banyan.server.cli.deploy.DeploymentsCommand;
 import dev.banyan.server.cli.download.GetCommand;
 import dev.banyan.server.cli.download.MirrorCommand;
 import dev.banyan.server.cli.download.PreloadCommand;
@@ -102,6 +104,8 @@ public final class Main implements Runnable {
                         .with("receive", ReceiveCommand.class)
                         .with("transfers", TransfersCommand.class)
                         .with("releases", ReleasesCommand.class)
+                        .with("deploy", DeployCommand.class)
+                        .with("deployments", DeploymentsCommand.class)
                         .with("rollback", RollbackCommand.class)
                         .with("get", GetCommand.class)
                         .with("preload", PreloadCommand.class)

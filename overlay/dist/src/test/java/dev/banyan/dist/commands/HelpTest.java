@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.ArgSpec;
 /** Enforces the conventions of {@link CommandHelp} for the commands of all modules. */
 class HelpTest {
     private static final int COLUMNS = 80;
-    private static final int OVERVIEW_LINES_MAX = 48;
+    private static final int OVERVIEW_LINES_MAX = 50;
     private static final int SUMMARY_LENGTH_MAX = 60;
     private static final Pattern ISO_DURATION = Pattern.compile("\\bPT?-?[0-9.]+[DHMS]");
     private static final Pattern SHELL_TOKEN = Pattern.compile("'[^']*'|\"[^\"]*\"|[|;&<>()]|[^\\s|;&<>()]+");

@@ -136,4 +136,48 @@ final class OldAndNewReleases {
         assertThat(ids).hasSameSizeAs(members);
         return ids;
     }
+
+    /** While a node of the former build runs. */
+    void assertThatADeploymentIsRefused() throws IOException {
+        assertThat(deploy("refused", "1").body()).contains("earlier release");
+    }
+
+    /** A deployment adopts a directory of the former build, returns to it after a failure, and leaves it to rollbacks when it is removed. */
+    void deployOverWhatTheFormerBuildStored() throws IOException {
+        Path stored = first.received("gated").toRealPath();
+        Path bad = Files.createDirectories(directory.resolve("bad"));
+        Files.writeString(bad.resolve("no-version"), "so the hook fails");
+        assertThat(finished(deploy(bad, "gated")).at("/generation/state").asText())
+                .isEqualTo("FAILED");
+        assertThat(first.received("gated").toRealPath()).isEqualTo(stored);
+
+        assertThat(finished(deploy(directory.resolve("gated"), "gated"))
+                        .path("succeeded")
+                        .asBoolean())
+                .isTrue();
+        assertThat(first.received("gated").toRealPath()).isEqualTo(stored);
+
+        assertThat(finished(deploy("app", "6")).path("succeeded").asBoolean()).isTrue();
+        last.post("/v1/deployments/app/remove", "");
+        fleet.all()
+                .forEach(node -> await().until(() -> !Files.exists(node.received("app.versions/banyan-deployment"))));
+        rollBack(last, "{}", "5", fleet.all());
+        assertThat(first.received(".app.versions/1/files/version")).hasContent("1");
+    }
+
+    private HttpResponse<String> deploy(String name, String version) throws IOException {
+        return deploy(build(name, version), name);
+    }
+
+    private HttpResponse<String> deploy(Path build, String name) throws IOException {
+        return first.post("/v1/deploy", "{\"file\": \"%s\", \"name\": \"%s\"}".formatted(build, name));
+    }
+
+    private JsonNode finished(HttpResponse<String> started) throws IOException {
+        assertThat(started.statusCode()).as(started.body()).isEqualTo(202);
+        String path = "/v1/deployments/"
+                + new ObjectMapper().readTree(started.body()).path("name").asText();
+        return await().until(
+                        () -> first.get(path), report -> report.path("finished").asBoolean());
+    }
 }

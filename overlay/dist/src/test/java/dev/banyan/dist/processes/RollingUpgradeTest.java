@@ -45,8 +45,10 @@ class RollingUpgradeTest {
             releases.assertThatWhatWasStoredIsWhole();
             releases.releaseAndRollBackFromTheFormerBuild();
             releases.releaseAndRollBackFromThisBuild();
+            releases.assertThatADeploymentIsRefused();
             upgradeUnderLoad(fleet, nodes.get(1), nodes.subList(half, NODES));
             releases.rollForwardByAnIdOfTheFormerBuild();
+            releases.deployOverWhatTheFormerBuildStored();
         }
     }
 

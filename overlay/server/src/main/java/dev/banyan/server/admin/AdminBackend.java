@@ -1,6 +1,7 @@
 package dev.banyan.server.admin;
 
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -227,4 +228,7 @@ public interface AdminBackend {
 
     /** Starts a graceful shutdown and returns immediately. Idempotent. */
     void leave();
+
+    /** The deployments of the node's group. */
+    Deployments deployments();
 }

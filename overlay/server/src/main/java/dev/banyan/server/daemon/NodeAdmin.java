@@ -2,6 +2,7 @@ package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -549,5 +550,10 @@ final class NodeAdmin implements AdminBackend {
         Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    @Override
+    public Deployments deployments() {
+        return group.deployments();
     }
 }

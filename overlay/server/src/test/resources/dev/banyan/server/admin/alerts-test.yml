@@ -1,5 +1,5 @@
-# Run by "promtool test rules", from the directory "overlay".
-rule_files: [ ../../../../../../../../conf/alerts.yml ]
+# Run by "promtool test rules", from the directory "overlay/server".
+rule_files: [ ../../../../../../../../../conf/alerts.yml ]
 evaluation_interval: 1m
 tests:
   - name: nothing is wrong
@@ -85,3 +85,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="BanyanMemoryShort", instance="a"}', value: 1 }
           - { labels: '{alertname="BanyanFilesExhausted", instance="a"}', value: 1 }
+
+  - name: one member stays behind a rollout that does not finish, and another catches up
+    interval: 1m
+    input_series:
+      - { series: 'banyan_deployment_behind{job="banyan", instance="a", deployment="shop"}', values: '1x130' }
+      - { series: 'banyan_deployment_behind{job="banyan", instance="b", deployment="shop"}', values: '1x20 0x110' }
+      - { series: 'banyan_deployment_rollout_unfinished{job="banyan", instance="a", deployment="shop"}', values: '1x130' }
+      - { series: 'banyan_deployment_rollout_unfinished{job="banyan", instance="b", deployment="shop"}', values: '1x130' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+      - expr: 'sum by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 125m
+        exp_samples:
+          - { labels: '{alertname="BanyanDeploymentBehind", instance="a"}', value: 1 }
+          - { labels: '{alertname="BanyanRolloutUnfinished"}', value: 1 }

@@ -40,6 +40,7 @@ public final class ConsoleFiles extends AllDirectives {
     private static final List<String> SCRIPTS = List.of(
             "chart",
             "console",
+            "deployments",
             "dom",
             "format",
             "group",

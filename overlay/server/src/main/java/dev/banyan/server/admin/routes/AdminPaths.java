@@ -4,6 +4,7 @@ import java.util.List;
 
 /** The requests of the admin API, as error messages list them. A test compares them with the routes and the manual. */
 final class AdminPaths {
+    private static final String DEPLOYMENT = "/v1/deployments/NAME";
     private static final String TRANSFER = "/v1/transfers/SOURCE/INCARNATION/NUMBER";
 
     /** GET, without a token. */
@@ -20,6 +21,9 @@ final class AdminPaths {
             "/v1/members",
             "/v1/members/NAME/why",
             "/v1/releases",
+            "/v1/deployments",
+            DEPLOYMENT,
+            DEPLOYMENT + "/history",
             "/v1/revocations",
             "/v1/state",
             "/v1/state/TABLE",
@@ -37,6 +41,13 @@ final class AdminPaths {
     static final List<String> COMMANDS = List.of(
             "/v1/send",
             "/v1/releases/NAME/rollback",
+            "/v1/deploy",
+            DEPLOYMENT + "/pause",
+            DEPLOYMENT + "/resume",
+            DEPLOYMENT + "/rollback",
+            DEPLOYMENT + "/verify",
+            DEPLOYMENT + "/repair",
+            DEPLOYMENT + "/remove",
             "/v1/fetch",
             "/v1/preload",
             TRANSFER + "/limit",

@@ -53,6 +53,7 @@ final class AdminRoutes extends AllDirectives {
     private final DeferredResponses deferred;
     private final FetchRoutes fetching;
     private final StateRoutes state;
+    private final DeploymentRoutes deployments;
     private final QuestionRoutes questions;
     private final ConsoleRoutes console;
     private final ErrorResponses errors;
@@ -76,6 +77,7 @@ final class AdminRoutes extends AllDirectives {
         this.deferred = new DeferredResponses(settings, streams);
         this.fetching = new FetchRoutes(system, deferred, backend, streams);
         this.state = new StateRoutes(settings, backend, streams);
+        this.deployments = new DeploymentRoutes(backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.console = new ConsoleRoutes(sessions);
         this.errors = new ErrorResponses(settings);
@@ -198,6 +200,32 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("v1").slash("state").slash(segment()).slash("changes"),
                         table -> get(() -> withoutParameters(() -> state.changes(table)))));
+    }
+
+    private Route deployments() {
+        return concat(
+                path(
+                        segment("v1").slash("deployments"),
+                        () -> get(() -> withoutParameters(() -> report(deployments.list())))),
+                path(
+                        segment("v1").slash("deployments").slash(segment()),
+                        name -> get(() -> parameters(
+                                List.of(DeploymentRoutes.GENERATION),
+                                values -> report(deployments.status(name, values))))),
+                path(
+                        segment("v1").slash("deployments").slash(segment()).slash("history"),
+                        name -> get(() -> withoutParameters(() -> deployments.history(name)))));
+    }
+
+    private Route deploymentCommands() {
+        return concat(
+                path(
+                        segment("v1").slash("deploy"),
+                        () -> post(() -> withoutParameters(() -> body(deployments::deploy)))),
+                path(
+                        segment("v1").slash("deployments").slash(segment()).slash(segment()),
+                        (name, verb) -> post(
+                                () -> withoutParameters(() -> body(bytes -> deployments.command(name, verb, bytes))))));
     }
 
     private Route stateAndQueries() {
@@ -416,8 +444,16 @@ final class AdminRoutes extends AllDirectives {
     private Route pathsOf(Scope scope, HttpRequest request) {
         peer(request).ifPresent(gate::authenticated);
         return scope == Scope.ALL
-                ? concat(reports(), transfers(), values(), topics(), stateAndQueries(), commands())
-                : concat(reports(), transfers(), values(), complete(ErrorResponses.readOnly()));
+                ? concat(
+                        reports(),
+                        transfers(),
+                        values(),
+                        deployments(),
+                        topics(),
+                        stateAndQueries(),
+                        commands(),
+                        deploymentCommands())
+                : concat(reports(), transfers(), values(), deployments(), complete(ErrorResponses.readOnly()));
     }
 
     private static Optional<InetSocketAddress> peer(HttpRequest request) {

@@ -220,18 +220,18 @@ final class RequestBody {
         SendOptions plain = selected(SendOptions.defaults(), object, SEND_FORM);
         SendOptions options = (flag(object, DRY_RUN, SEND_FORM) ? plain.asRehearsal() : plain)
                 .withLimit(object.has(LIMIT) ? rate(object, LIMIT, SEND_FORM) : 0)
-                .withDirectory(directory(object));
+                .withDirectory(directory(object, SEND_FORM));
         Optional<String> name =
                 object.has(SendRoutes.NAME) ? Optional.of(text(object, SendRoutes.NAME, SEND_FORM)) : Optional.empty();
         return new SendRequest(
                 file, name, object.has(TO) ? options.withReceivers(names(object.get(TO), SEND_FORM)) : options);
     }
 
-    private static DirectoryOptions directory(JsonNode object) {
+    static DirectoryOptions directory(JsonNode object, String form) {
         DirectoryOptions options = DirectoryOptions.defaults()
-                .withExclude(texts(object, EXCLUDE))
-                .withInclude(texts(object, INCLUDE))
-                .withOwners(flag(object, OWNERS, SEND_FORM));
+                .withExclude(texts(object, EXCLUDE, form))
+                .withInclude(texts(object, INCLUDE, form))
+                .withOwners(flag(object, OWNERS, form));
         JsonNode keep = object.path(KEEP_VERSIONS);
         if (keep.isMissingNode()) {
             return options;
@@ -244,7 +244,7 @@ final class RequestBody {
         }
     }
 
-    private static boolean flag(JsonNode object, String field, String form) {
+    static boolean flag(JsonNode object, String field, String form) {
         JsonNode flag = object.path(field);
         if (!flag.isMissingNode() && !flag.isBoolean()) {
             throw new BadRequestException("the field '" + field + "' must be true or false" + form);
@@ -252,12 +252,12 @@ final class RequestBody {
         return flag.booleanValue();
     }
 
-    private static List<String> texts(JsonNode object, String field) {
+    static List<String> texts(JsonNode object, String field, String form) {
         List<String> texts = new ArrayList<>();
         JsonNode list = object.path(field);
         list.forEach(text -> texts.add(text.textValue()));
         if ((!list.isMissingNode() && !list.isArray()) || texts.contains(null)) {
-            throw new BadRequestException("the field '" + field + "' must be a list of strings" + SEND_FORM);
+            throw new BadRequestException("the field '" + field + "' must be a list of strings" + form);
         }
         return texts;
     }
@@ -295,7 +295,7 @@ final class RequestBody {
         return selector(object, form).map(options::withSelector).orElse(options);
     }
 
-    private static Optional<Selector> selector(JsonNode object, String form) {
+    static Optional<Selector> selector(JsonNode object, String form) {
         return object.has(WHERE) ? Optional.of(selector(text(object, WHERE, form))) : Optional.empty();
     }
 
@@ -383,7 +383,7 @@ final class RequestBody {
         }
     }
 
-    private static JsonNode object(byte[] body, Set<String> fields, String form) {
+    static JsonNode object(byte[] body, Set<String> fields, String form) {
         if (body.length == 0) {
             throw new BadRequestException("the request has no body" + form);
         }
@@ -397,7 +397,7 @@ final class RequestBody {
         return object;
     }
 
-    private static String text(JsonNode object, String field, String form) {
+    static String text(JsonNode object, String field, String form) {
         JsonNode value = object.path(field);
         if (!value.isTextual()) {
             throw new BadRequestException((value.isMissingNode()
@@ -434,7 +434,7 @@ final class RequestBody {
         return message.lines().findFirst().orElse("it is malformed");
     }
 
-    private static Path path(String text) {
+    static Path path(String text) {
         Path path;
         try {
             path = Path.of(text);

@@ -152,4 +152,9 @@ public final class AdminClient {
     public void leave() {
         connection.post("/v1/leave", Map.of());
     }
+
+    /** The calls for deployments. */
+    public DeploymentClient deployments() {
+        return new DeploymentClient(connection);
+    }
 }

@@ -67,6 +67,20 @@ final class AdminConnection {
         call(target, body, EmptyBody.class);
     }
 
+    /** Posts a request that may take so long that the node sends a success status first, and an error in the body. */
+    <T> T postDeferred(String target, Object body, Class<T> type) {
+        try {
+            PlainHttp.Response response = exchange(target, body);
+            String json = response.body().stripLeading();
+            if (json.startsWith("{\"error\":")) {
+                throw rejection(response.status(), json);
+            }
+            return read(response, type);
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
     private <T> T call(String target, @Nullable Object body, Class<T> type) {
         try {
             return read(exchange(target, body), type);

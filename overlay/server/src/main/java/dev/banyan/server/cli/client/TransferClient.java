@@ -65,22 +65,12 @@ public final class TransferClient {
      * @param name the name under which recipients store it; empty for its own
      */
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        try {
-            PlainHttp.Response response = connection.exchange("/v1/send", sendRequest(file, name, options));
-            String json = response.body().stripLeading();
-            // While it scans a large directory, the node has already sent a success status.
-            if (json.startsWith("{\"error\":")) {
-                throw connection.rejection(response.status(), json);
-            }
-            return connection.read(response, SendReport.class);
-        } catch (IOException e) {
-            throw connection.unreachable(e);
-        }
+        return connection.postDeferred("/v1/send", sendRequest(file, name, options), SendReport.class);
     }
 
     private static Map<String, Object> sendRequest(Path file, Optional<String> name, SendOptions options) {
         List<String> to = options.receivers();
-        DirectoryOptions directory = options.directory();
+
         Map<String, Object> request = new LinkedHashMap<>();
         request.put("file", file.toString());
         name.ifPresent(other -> request.put("name", other));
@@ -90,18 +80,7 @@ public final class TransferClient {
         if (!to.isEmpty()) {
             request.put("to", to);
         }
-        if (!directory.exclude().isEmpty()) {
-            request.put("exclude", directory.exclude());
-        }
-        if (!directory.include().isEmpty()) {
-            request.put("include", directory.include());
-        }
-        if (directory.withOwners()) {
-            request.put("owners", true);
-        }
-        if (directory.keepVersions() != DirectoryOptions.defaults().keepVersions()) {
-            request.put("keepVersions", directory.keepVersions());
-        }
+        put(request, options.directory());
         if (options.rehearsal()) {
             request.put("dryRun", true);
         }
@@ -188,5 +167,21 @@ public final class TransferClient {
             request.put("to", to);
         }
         return connection.post("/v1/releases/" + UrlText.segment(directory) + "/rollback", request, SendReport.class);
+    }
+
+    /** Adds the directory options that differ from the defaults, which older nodes may not know. */
+    static void put(Map<String, Object> request, DirectoryOptions directory) {
+        if (!directory.exclude().isEmpty()) {
+            request.put("exclude", directory.exclude());
+        }
+        if (!directory.include().isEmpty()) {
+            request.put("include", directory.include());
+        }
+        if (directory.withOwners()) {
+            request.put("owners", true);
+        }
+        if (directory.keepVersions() != DirectoryOptions.defaults().keepVersions()) {
+            request.put("keepVersions", directory.keepVersions());
+        }
     }
 }

@@ -4,8 +4,12 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.deploy.RolloutMonitor;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,10 +21,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rollback",
         description = {
-            "Roll a directory back to its previous version.",
+            "Roll a directory or deployment back.",
             "Undoes the latest release that is current on a selected member. Each member verifies its"
                     + " copy, switches to it and runs its hook. A member that lacks the version downloads it from"
-                    + " another. 'banyan releases NAME' lists the versions."
+                    + " another. 'banyan releases NAME' lists the versions.",
+            "A deployment is rolled back as a whole, in batches, to its previous stable version; members that are offline follow later. Do not select members then. 'banyan deployments history NAME' lists its versions."
         },
         footer = {"banyan rollback app", "banyan rollback app --version-id 3f2a9c1b --where stage=test"})
 public final class RollbackCommand implements Runnable {
@@ -66,6 +71,16 @@ public final class RollbackCommand implements Runnable {
     @Override
     public void run() {
         AdminClient client = node.client();
+        if (!targets.isGiven() && client.deployments().isDeployed(name)) {
+            DeploymentClient deployments = client.deployments();
+            new RolloutMonitor(console, signals, node, json)
+                    .follow(
+                            deployments,
+                            deployments.command(
+                                    name, "rollback", version == null ? Map.of() : Map.of("version", version)),
+                            wait.isNone() ? Optional.of(Duration.ZERO) : Optional.empty());
+            return;
+        }
         new TransferMonitor(console, signals, node, wait, json)
                 .follow(
                         client,

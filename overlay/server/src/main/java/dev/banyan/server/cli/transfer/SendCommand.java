@@ -11,6 +11,7 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.DirectoryArguments;
 import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -96,32 +97,8 @@ public final class SendCommand implements Runnable {
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(
-            names = "--exclude",
-            paramLabel = "GLOB",
-            description = "Exclude matching files from a directory, in .gitignore syntax. Files named"
-                    + " .banyanignore in the directory also apply. Repeatable.")
-    private List<String> exclude = List.of();
-
-    @Option(
-            names = "--include",
-            paramLabel = "GLOB",
-            description = "Re-include matching files. Has no effect inside an excluded directory. Repeatable.")
-    private List<String> include = List.of();
-
-    @Option(
-            names = "--owner",
-            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Applied only by"
-                    + " recipients that run as root with banyan.bulk.receive-owners = on.")
-    private boolean withOwners;
-
-    @Option(
-            names = "--keep-versions",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "How many previous versions of a directory each member retains (default:"
-                    + " ${DEFAULT-VALUE}). A previous version always remains for at least 10 minutes.")
-    private int keepVersions;
+    @Mixin
+    private final DirectoryArguments directories = new DirectoryArguments();
 
     @Option(
             names = "--dry-run",
@@ -164,7 +141,7 @@ public final class SendCommand implements Runnable {
         try {
             new TransferMonitor(console, signals, node, wait, json).follow(client, begun);
         } finally {
-            if (withOwners && !wait.isNone()) {
+            if (directories.withOwners() && !wait.isNone()) {
                 warnOfMissingOwners(client, begun);
             }
         }
@@ -181,7 +158,7 @@ public final class SendCommand implements Runnable {
         }
         if (!piped) {
             requireNoUrl();
-            DirectoryOptions directory = directory();
+            DirectoryOptions directory = directories.options();
             SendOptions options = new SendOptions(
                     limit == null ? 0 : limit.bitsPerSecond(), targets.others(console, client), directory, dryRun);
             return client.transfers().send(file.toAbsolutePath().normalize(), Optional.ofNullable(name), options);
@@ -203,14 +180,6 @@ public final class SendCommand implements Runnable {
         if (!without.isEmpty()) {
             console.note("banyan: owners were not applied on " + Format.names(without)
                     + ": these nodes must run as root with banyan.bulk.receive-owners = on");
-        }
-    }
-
-    private DirectoryOptions directory() {
-        try {
-            return new DirectoryOptions(exclude, include, withOwners, keepVersions);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--keep-versions: " + e.getMessage());
         }
     }
 

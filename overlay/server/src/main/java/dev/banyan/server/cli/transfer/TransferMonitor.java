@@ -4,8 +4,7 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
-import dev.banyan.server.cli.FirstSignal;
+import dev.banyan.server.cli.Interruptible;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Waiting;
@@ -17,7 +16,6 @@ import dev.banyan.server.cli.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
@@ -101,29 +99,20 @@ public final class TransferMonitor {
     }
 
     private SendReport watch(AdminClient client, SendReport begun) {
-        AtomicInteger signal = new AtomicInteger();
-        Thread waiting = Thread.currentThread();
-        signals.redirect(new FirstSignal(signals, System::nanoTime, (signalName, number) -> {
-            signal.set(number);
-            waiting.interrupt();
-        }));
-        try (Progress progress = begun.rollbackVersion() != null
-                ? bytes -> {}
-                : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
-            try {
-                return watch(client, begun, progress);
-            } finally {
-                // Clear the interrupt, so that closing the progress bar waits for its final redraw.
-                Thread.interrupted();
+        String continues =
+                "the transfer continues; 'banyan transfers cancel " + begun.id() + node.typed() + "' stops it";
+        return Interruptible.await(signals, continues, () -> {
+            try (Progress progress = begun.rollbackVersion() != null
+                    ? bytes -> {}
+                    : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
+                try {
+                    return watch(client, begun, progress);
+                } finally {
+                    // Clear the interrupt, so that closing the progress bar waits for its final redraw.
+                    Thread.interrupted();
+                }
             }
-        } catch (CommandFailedException e) {
-            if (signal.get() == 0) {
-                throw e;
-            }
-            throw new CommandFailedException(
-                    "the transfer continues; 'banyan transfers cancel " + begun.id() + node.typed() + "' stops it",
-                    ExitCode.ofSignal(signal.get()));
-        }
+        });
     }
 
     private SendReport watch(AdminClient client, SendReport begun, Progress progress) {

@@ -1,6 +1,7 @@
 // The page: begins a session with the code in its address, asks the node for its reports, and hands them to the views.
 
 import { Traffic } from "./chart.js";
+import { DeploymentsView } from "./deployments.js";
 import { h, list, say } from "./dom.js";
 import * as format from "./format.js";
 import { Group } from "./group.js";
@@ -76,7 +77,8 @@ function open({ readOnly }) {
     const tree = new TreeView(at("tree"), (name) => select(name));
     const sender = readOnly ? null : new Sender(at("drop"), () => report(showFiles()));
     const transfers = new TransfersView(sender?.element, readOnly, report);
-    const views = [transfers, place, new TopicsView(), new StateView(report), new JournalView(), new LimitsView(readOnly)];
+    const deployments = new DeploymentsView(readOnly, report);
+    const views = [transfers, deployments, place, new TopicsView(), new StateView(report), new JournalView(), new LimitsView(readOnly)];
     let shown = transfers;
 
     const sites = new SitesView(at("sites"), (name) => select(name));

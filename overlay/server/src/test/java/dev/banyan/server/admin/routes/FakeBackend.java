@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -42,6 +43,7 @@ import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -181,7 +183,8 @@ final class FakeBackend implements AdminBackend {
             new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null, "1f", null, 0, null),
             "core",
             new TreeMap<>(Map.of("core", 1, "edge", 3)),
-            new NodeStatus.SiteStatus("eu", 0, 700, 300));
+            new NodeStatus.SiteStatus("eu", 0, 700, 300),
+            List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false)));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -511,5 +514,14 @@ final class FakeBackend implements AdminBackend {
     @Override
     public void crossSiteLimit(long bitsPerSecond) {
         crossSiteLimit = bitsPerSecond;
+    }
+
+    /** Refuses every command, as a node without that deployment does. */
+    @Override
+    public Deployments deployments() {
+        return (Deployments) Proxy.newProxyInstance(
+                Deployments.class.getClassLoader(), new Class<?>[] {Deployments.class}, (proxy, method, arguments) -> {
+                    throw new OverlayException("there is no such deployment");
+                });
     }
 }

@@ -1,0 +1,11 @@
+package dev.banyan.server.admin.json;
+
+import java.util.List;
+
+/**
+ * The history of a deployment.
+ *
+ * @param deployed whether this node, or one that it follows, has deployed the name and not removed it
+ * @param generations the current one first
+ */
+public record DeploymentHistory(String name, boolean deployed, List<GenerationLine> generations) {}

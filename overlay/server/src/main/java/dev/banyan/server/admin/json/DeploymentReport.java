@@ -1,0 +1,60 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.DeploymentStatus;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of a deployment; see {@link DeploymentStatus}.
+ *
+ * @param counts the number of members in each state, in the order of the states
+ */
+public record DeploymentReport(
+        String name,
+        GenerationLine generation,
+        String reason,
+        String driver,
+        boolean finished,
+        boolean succeeded,
+        int wave,
+        List<Integer> waveSizes,
+        Map<DeploymentStatus.MemberState, Integer> counts,
+        List<DeploymentStatus.Member> members,
+        List<DeploymentStatus.Failure> failures,
+        List<String> notes) {
+    public static DeploymentReport of(DeploymentStatus status) {
+        Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
+        for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
+            counts.put(state, status.count(state));
+        }
+        return new DeploymentReport(
+                status.name(),
+                GenerationLine.of(status.generation()),
+                status.reason(),
+                status.driver(),
+                status.finished(),
+                status.succeeded(),
+                status.wave(),
+                status.waveSizes(),
+                counts,
+                status.members(),
+                status.failures(),
+                status.notes());
+    }
+
+    /** The number of members in a state. */
+    public int count(DeploymentStatus.MemberState state) {
+        return counts.getOrDefault(state, 0);
+    }
+
+    /** The number of targets, whether they respond or not. */
+    public int targets() {
+        return counts.values().stream().mapToInt(Integer::intValue).sum() - count(DeploymentStatus.MemberState.REFUSED);
+    }
+
+    /** The members in a state. */
+    public List<DeploymentStatus.Member> in(DeploymentStatus.MemberState state) {
+        return members.stream().filter(member -> member.state() == state).toList();
+    }
+}

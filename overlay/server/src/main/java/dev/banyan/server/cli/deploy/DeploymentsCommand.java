@@ -1,0 +1,174 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.server.admin.json.DeploymentHistory;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.ShellWord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** {@code banyan deployments}: shows and controls deployments. */
+@Command(
+        name = "deployments",
+        description = {
+            "Show, verify and control deployments.",
+            "Lists each deployment with its version and the number of members that are current, staged, failed, drifted or offline. With NAME, also shows the waves, names the members that are not current, and gives the causes of failures.",
+            "With --verify or --repair, the exit code is 1 if a member that responds has modified files or has failed."
+        },
+        footer = {"banyan deployments", "banyan deployments shop --json", "banyan deployments shop --verify"})
+public final class DeploymentsCommand implements Runnable {
+    private static final String NAME = "The name of the deployment.";
+
+    private final Console console;
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Show only this deployment, in detail.")
+    private @Nullable String name;
+
+    @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
+    private boolean verify;
+
+    @Option(
+            names = "--repair",
+            description =
+                    "Have the members verify their files, replace a modified copy, and retry a failed activation. A member that switches runs its hook.")
+    private boolean repair;
+
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    DeploymentsCommand(Console console) {
+        this.console = console;
+    }
+
+    private RolloutMonitor monitor() {
+        return new RolloutMonitor(console, new JvmSignals(), node, json);
+    }
+
+    @Override
+    public void run() {
+        DeploymentClient client = node.client().deployments();
+        List<DeploymentReport> reports = (name == null ? client.list() : List.of(client.status(name)))
+                .stream().map(report -> checked(client, report)).toList();
+        if (json) {
+            console.printJson(name == null ? Map.of("deployments", reports) : reports.get(0));
+        } else if (name != null) {
+            DeploymentText.details(reports.get(0)).forEach(console::print);
+        } else if (reports.isEmpty()) {
+            console.note("banyan: there are no deployments; start one with 'banyan deploy'");
+        } else {
+            DeploymentText.table(reports).lines(console.resultColumns()).forEach(console::print);
+        }
+        if (verify || repair) {
+            reports.forEach(this::requireIntact);
+        }
+    }
+
+    private DeploymentReport checked(DeploymentClient client, DeploymentReport report) {
+        if (repair) {
+            return monitor().await(client, client.command(report.name(), "repair", Map.of()), Optional.empty());
+        }
+        return verify ? client.command(report.name(), "verify", Map.of()) : report;
+    }
+
+    private void requireIntact(DeploymentReport report) {
+        List<DeploymentStatus.Member> offline = report.in(DeploymentStatus.MemberState.OFFLINE);
+        if (!offline.isEmpty()) {
+            console.note("banyan: " + report.name() + " was not verified on " + DeploymentText.names(offline)
+                    + " (offline)");
+        }
+        List<DeploymentStatus.Member> bad = DeploymentText.troubled(report);
+        if (!bad.isEmpty()) {
+            throw new CommandFailedException(report.name() + " is not intact on " + DeploymentText.names(bad) + " ("
+                    + DeploymentText.cause(bad.get(0)) + ")"
+                    + (repair
+                            ? ""
+                            : "; 'banyan deployments " + ShellWord.of(report.name()) + " --repair" + node.typed()
+                                    + "' restores it"));
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
+            footer = {"banyan deployments pause shop"})
+    void pause(@Parameters(paramLabel = "NAME", description = NAME) String deployment) {
+        show(node.client().deployments().command(deployment, "pause", Map.of()));
+    }
+
+    @Command(
+            name = "resume",
+            description = {
+                "Resume or promote a rollout.",
+                "This node takes over the rollout and follows it, as 'banyan deploy' does. After a failure, the failed members try again."
+            },
+            footer = {"banyan deployments resume shop"})
+    void resume(
+            @Parameters(paramLabel = "NAME", description = NAME) String deployment,
+            @Option(
+                            names = "--ignore-offline",
+                            description = "Stop counting the targets that are offline now towards --min-reachable.")
+                    boolean ignoreOffline,
+            @Mixin WaitArguments wait) {
+        DeploymentClient client = node.client().deployments();
+        monitor()
+                .follow(
+                        client,
+                        client.command(deployment, "resume", Map.of("ignoreOffline", ignoreOffline)),
+                        wait.limit());
+    }
+
+    @Command(
+            name = "history",
+            description = {
+                "List the last 20 generations of a deployment.",
+                "Each deployment, rollback and removal is a generation. Two with the same number were started on different sides of a partition; the first one listed has won."
+            },
+            footer = {"banyan deployments history shop"})
+    void history(@Parameters(paramLabel = "NAME", description = NAME) String deployment) {
+        DeploymentHistory history = node.client().deployments().history(deployment);
+        if (json) {
+            console.printJson(history);
+        } else {
+            DeploymentText.history(history).lines(console.resultColumns()).forEach(console::print);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "End a deployment.",
+                "Members stop following the name, also those that are offline now. No hook runs, so services keep running."
+            },
+            footer = {"banyan deployments remove shop"})
+    void remove(
+            @Parameters(paramLabel = "NAME", description = NAME) String deployment,
+            @Option(
+                            names = "--delete-files",
+                            description = "Also delete the name and its versions on the targets. Shared paths remain.")
+                    boolean deleteFiles) {
+        show(node.client().deployments().command(deployment, "remove", Map.of("deleteFiles", deleteFiles)));
+    }
+
+    private void show(DeploymentReport report) {
+        if (json) {
+            console.printJson(report);
+        } else {
+            console.print(DeploymentText.summary(report));
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.DeploymentStatus.Member;
+import dev.banyan.overlay.DeploymentStatus.MemberState;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Interruptible;
+import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Follows a rollout or rollback, and prints its progress and result. Not thread-safe. */
+public final class RolloutMonitor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+    /** Between lines that differ only in their counts. */
+    private static final Duration TALLY_INTERVAL = Duration.ofSeconds(5);
+
+    /** Consecutive failed requests after which the node counts as gone. */
+    private static final int ERRORS_MAX = 3;
+
+    private final Console console;
+    private final Signals signals;
+    private final NodeOptions node;
+    private final boolean json;
+    private final Set<String> failed = new HashSet<>();
+    private String stage = "";
+    private String tally = "";
+    private long tallyNanos;
+    private int wave;
+
+    public RolloutMonitor(Console console, Signals signals, NodeOptions node, boolean json) {
+        this.console = console;
+        this.signals = signals;
+        this.node = node;
+        this.json = json;
+    }
+
+    /**
+     * Waits for the generation of a report, and throws {@link CommandFailedException} unless it succeeds.
+     *
+     * @param limit how long to wait; zero for not at all, empty for no limit
+     */
+    public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
+        GenerationLine generation = started.generation();
+        started.notes().forEach(note -> console.note("banyan: " + note));
+        progress(started.name() + ": " + (generation.action().equals("rollback") ? "rolling back to" : "deploying")
+                + " version " + DeploymentText.version(generation.version())
+                + (started.targets() == 0 ? "" : " on " + Format.count(started.targets(), "member", "members"))
+                + " (generation " + generation.number() + ")");
+        wave = Math.max(0, started.wave() - 1);
+        boolean detaches = limit.filter(Duration::isZero).isPresent();
+        DeploymentReport report = detaches ? started : await(client, started, limit);
+        if (json) {
+            console.printJson(report);
+        }
+        if (detaches && !report.finished()) {
+            return;
+        }
+        noteAbsent(report);
+        if (!report.succeeded()) {
+            throw new CommandFailedException(failure(report));
+        }
+        if (!json) {
+            console.print(console.styled("fg(green)", DeploymentText.summary(report)));
+        }
+    }
+
+    /** Returns the last report, which is unfinished if the limit has passed. */
+    DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
+        return Interruptible.await(
+                signals,
+                "the rollout continues; " + command("deployments", started) + " shows it, and "
+                        + command("rollback", started) + " undoes it",
+                () -> {
+                    long startNanos = System.nanoTime();
+                    DeploymentReport report = started;
+                    show(report);
+                    while (!report.finished()
+                            && limit.filter(time -> System.nanoTime() - startNanos > time.toNanos())
+                                    .isEmpty()) {
+                        report = next(client, report);
+                        show(report);
+                    }
+                    return report;
+                });
+    }
+
+    private static DeploymentReport next(DeploymentClient client, DeploymentReport report) {
+        for (int errors = 1; ; errors++) {
+            Waiting.pause(POLL_INTERVAL);
+            try {
+                return client.refresh(report);
+            } catch (CommandFailedException e) {
+                if (errors == ERRORS_MAX) {
+                    throw new CommandFailedException(
+                            e.getMessage() + "; if the node has stopped, continue with 'banyan deployments resume "
+                                    + ShellWord.of(report.name()) + "' on any deployer",
+                            e);
+                }
+            }
+        }
+    }
+
+    private void show(DeploymentReport report) {
+        int first = report.wave() - report.waveSizes().size();
+        for (wave = Math.max(wave, first); wave < report.wave(); wave++) {
+            progress("  wave " + (wave + 1) + ": activating "
+                    + Format.count(report.waveSizes().get(wave - first), "member", "members"));
+        }
+        for (DeploymentStatus.Failure failure : report.failures()) {
+            if (!failure.detail().isEmpty() && failed.add(failure.member())) {
+                progress("  " + failure.member() + ": " + failure.detail());
+                failure.output().forEach(line -> progress("    " + line));
+            }
+        }
+        String state = report.generation().state();
+        boolean isDue = !tally.equals(DeploymentText.tally(report))
+                && System.nanoTime() - tallyNanos > TALLY_INTERVAL.toNanos();
+        if (!report.finished() && (isDue || !stage.equals(state + report.reason()))) {
+            stage = state + report.reason();
+            tally = DeploymentText.tally(report);
+            tallyNanos = System.nanoTime();
+            progress("  " + DeploymentText.word(state) + (state.equals("PAUSED") ? " (" + report.reason() + ")" : "")
+                    + (tally.isEmpty() ? "" : ": " + tally) + advice(report));
+        }
+    }
+
+    private String advice(DeploymentReport report) {
+        if (report.reason().contains("known targets")) {
+            return "; waiting for them, or for " + command("deployments resume --ignore-offline", report);
+        }
+        return List.of("PAUSED", "AWAITING_PROMOTION")
+                        .contains(report.generation().state())
+                ? "; waiting for " + command("deployments resume", report)
+                : "";
+    }
+
+    private void progress(String line) {
+        if (json) {
+            console.note(line);
+        } else {
+            console.print(line);
+        }
+    }
+
+    private void noteAbsent(DeploymentReport report) {
+        List<Member> offline = report.in(MemberState.OFFLINE);
+        if (!offline.isEmpty()) {
+            console.note("banyan: offline, and catching up later: "
+                    + Format.names(offline.stream().map(Member::name).toList()));
+        }
+        List<Member> refusing = report.in(MemberState.REFUSED);
+        if (!refusing.isEmpty()) {
+            console.note("banyan: refused by " + DeploymentText.names(refusing) + ": "
+                    + refusing.get(0).detail());
+        }
+    }
+
+    private String failure(DeploymentReport report) {
+        GenerationLine generation = report.generation();
+        if (!report.finished()) {
+            return "timed out, and the rollout continues: " + DeploymentText.summary(report);
+        }
+        List<Member> troubled = DeploymentText.troubled(report);
+        String unhealthy = troubled.isEmpty()
+                ? ""
+                : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.get(0)) + ")";
+        if (generation.state().equals("SUPERSEDED")) {
+            return "the rollout of " + report.name() + " was " + report.reason();
+        }
+        if (generation.action().equals("rollback")) {
+            return "the rollback of " + report.name()
+                    + (unhealthy.isEmpty()
+                            ? " is confirmed by no member yet"
+                            : " is incomplete on " + unhealthy + "; " + command("deployments --repair", report)
+                                    + " tries again");
+        }
+        String outcome = generation.state().equals("ROLLED_BACK")
+                ? "rolled back to version " + DeploymentText.version(generation.stableVersion())
+                        + (unhealthy.isEmpty() ? "" : ", but not healthy on " + unhealthy)
+                : report.reason().startsWith("paused")
+                        ? command("deployments resume", report) + " tries again"
+                        : "there is no earlier deployment to return to";
+        return "the rollout of " + report.name() + " " + report.reason() + "; " + outcome;
+    }
+
+    private String command(String words, DeploymentReport report) {
+        return "'banyan " + words + " " + ShellWord.of(report.name()) + node.typed() + "'";
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands {@code deploy} and {@code deployments}. They use a node only through its admin API. */
+@NullMarked
+package dev.banyan.server.cli.deploy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package dev.banyan.server.cli.options;
+
+import dev.banyan.overlay.DirectoryOptions;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options for reading a directory and retaining its versions. */
+public final class DirectoryArguments {
+    @Option(
+            names = "--exclude",
+            paramLabel = "GLOB",
+            description = "Exclude matching files from a directory, in .gitignore syntax. Files named"
+                    + " .banyanignore in the directory also apply. Repeatable.")
+    private List<String> exclude = List.of();
+
+    @Option(
+            names = "--include",
+            paramLabel = "GLOB",
+            description = "Re-include matching files. Has no effect inside an excluded directory. Repeatable.")
+    private List<String> include = List.of();
+
+    @Option(
+            names = "--owner",
+            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Applied only by"
+                    + " recipients that run as root with banyan.bulk.receive-owners = on.")
+    private boolean withOwners;
+
+    @Option(
+            names = "--keep-versions",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "How many previous versions of a directory each member retains (default:"
+                    + " ${DEFAULT-VALUE}). A previous version always remains for at least 10 minutes.")
+    private int keepVersions;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    /** Whether {@code --owner} is given. */
+    public boolean withOwners() {
+        return withOwners;
+    }
+
+    /** Returns the options, or throws {@link ParameterException}. */
+    public DirectoryOptions options() {
+        try {
+            return new DirectoryOptions(exclude, include, withOwners, keepVersions);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--keep-versions: " + e.getMessage());
+        }
+    }
+}

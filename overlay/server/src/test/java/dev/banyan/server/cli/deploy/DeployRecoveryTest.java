@@ -1,0 +1,116 @@
+package dev.banyan.server.cli.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.server.cli.identity.TokenCluster.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deployments while nodes stop and start. */
+class DeployRecoveryTest {
+    private static final List<String> WEB = List.of("web-1", "web-2", "web-3", "web-4");
+
+    @TempDir
+    Path root;
+
+    private static void awaitHookRuns(DeployCluster cluster, String member, String... versions) {
+        await(member + " has run " + List.of(versions))
+                .until(() -> cluster.hookRuns(member, "shop").equals(List.of(versions)));
+    }
+
+    private static void addAll(DeployCluster cluster, String... overrides) throws IOException {
+        cluster.addDeployer();
+        for (String member : WEB) {
+            cluster.add(member, overrides);
+        }
+        cluster.awaitMembers("ci", 6);
+    }
+
+    @Test
+    void returningAndNewMembersConvergeAfterTheDeployerIsGone() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root)) {
+            addAll(cluster);
+            convergeWithoutTheDeployer(cluster, () -> {});
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theyAlsoConvergeAfterTheDeployersCertificateHasExpired() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {
+            addAll(cluster);
+            convergeWithoutTheDeployer(
+                    cluster,
+                    () -> await().until(() -> cluster.nodes
+                            .identity("ci")
+                            .certificate()
+                            .getNotAfter()
+                            .toInstant()
+                            .isBefore(Instant.now())));
+        }
+    }
+
+    private void convergeWithoutTheDeployer(DeployCluster cluster, Runnable afterItStops) throws IOException {
+        cluster.deployAt("ci", cluster.build("shop", "1")).succeeds();
+        cluster.nodes.stop("web-4");
+        // The hook changes a modification time, and the shared path moves a file, in every copy that remains.
+        Path build = cluster.build("shop", "2", "hook", "touch $BANYAN_PATH/version", "logs/README", "logs");
+        Run deployed = cluster.deployAt("ci", build, "--batch", "2", "--shared", "logs")
+                .succeeds();
+        assertThat(deployed.err()).contains("offline, and catching up later: web-4");
+        cluster.nodes.stop("ci");
+        afterItStops.run();
+        WEB.subList(0, 3).forEach(cluster.nodes::stop);
+        cluster.nodes.stop(DeployCluster.ISSUER);
+
+        cluster.nodes.start(DeployCluster.ISSUER);
+        cluster.start("web-4");
+        await().until(() -> cluster.status("shop").at("/counts/WAITING").asInt() == 1);
+        WEB.subList(0, 3).forEach(cluster::start);
+        cluster.add("web-5");
+
+        await().until(() -> cluster.status("shop").at("/counts/CURRENT").asInt() == 5);
+        WEB.forEach(member -> assertThat(cluster.hookRuns(member, "shop")).containsExactly("1", "2"));
+        assertThat(cluster.hookRuns("web-5", "shop")).containsExactly("2");
+        assertThat(cluster.received("web-5", "shop/logs/README")).hasContent("logs");
+    }
+
+    @Test
+    void aRolloutPausesWhileTooFewRespondAndAnInterruptedHookRunsAgain() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root)) {
+            addAll(cluster);
+            cluster.deploy(cluster.build("shop", "1")).succeeds();
+            WEB.subList(1, 4).forEach(cluster.nodes::stop);
+            Path gate = root.resolve("gate");
+            cluster.deploy(
+                            cluster.build(
+                                    "shop",
+                                    "2",
+                                    "hook",
+                                    "while [ ! -e " + gate + " ] && [ -d " + root + " ]; do sleep 0.1; done"),
+                            "--canary",
+                            "1",
+                            "--detach")
+                    .succeeds();
+            await().until(() -> cluster.status("shop").path("reason").asText().contains("fewer than 50 %"));
+            assertThat(cluster.hookRuns("web-1", "shop")).containsExactly("1");
+
+            cluster.start("web-2");
+            awaitHookRuns(cluster, "web-1", "1", "2");
+            cluster.nodes.stop("web-1");
+            cluster.start("web-1");
+            awaitHookRuns(cluster, "web-1", "1", "2", "2");
+            Files.createFile(gate);
+
+            awaitHookRuns(cluster, "web-2", "1", "2");
+            await().until(() -> cluster.status("shop").path("succeeded").asBoolean());
+        }
+    }
+}
