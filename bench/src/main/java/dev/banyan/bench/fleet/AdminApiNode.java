@@ -1,8 +1,10 @@
 package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.live.Loopback;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.admin.json.SendReport;
@@ -157,5 +159,15 @@ final class AdminApiNode implements FleetNode {
                 .map(ValueLine::shown)
                 .findFirst()
                 .orElse("");
+    }
+
+    @Override
+    public void deploy(Path directory, DeployOptions options) {
+        client().deployments().deploy(directory, CHANNEL, options);
+    }
+
+    @Override
+    public DeploymentReport deployment() {
+        return client().deployments().status(CHANNEL);
     }
 }

@@ -2,6 +2,7 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlaySettings;
@@ -21,6 +22,7 @@ import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.link.LinkCounters;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.admin.json.DeploymentReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -159,6 +161,16 @@ final class EmbeddedNode implements FleetNode {
     @Override
     public String valueOf(String member) {
         return table().get(member).map(MemberValue::value).orElse("");
+    }
+
+    @Override
+    public void deploy(Path directory, DeployOptions options) {
+        await(group.deployments().deploy(directory, CHANNEL, options));
+    }
+
+    @Override
+    public DeploymentReport deployment() {
+        return DeploymentReport.of(await(group.deployments().status(CHANNEL)));
     }
 
     private Topic<String> topic() {

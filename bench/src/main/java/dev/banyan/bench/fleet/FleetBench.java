@@ -121,6 +121,7 @@ public final class FleetBench {
             case FILE -> features::file;
             case TOPIC -> features::topic;
             case STATE -> features::state;
+            case DEPLOY -> new DeployPhase(fleet, directory, options.fileBytes())::run;
             case IDLE -> features::idle;
             case KILL -> faults::kill;
             case CORE -> faults::core;

@@ -1,5 +1,7 @@
 package dev.banyan.bench.fleet;
 
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.server.admin.json.DeploymentReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -86,4 +88,10 @@ interface FleetNode {
 
     /** Returns a member's value in this node's replica of the state table; empty if there is none. */
     String valueOf(String member);
+
+    /** Starts a deployment named {@link #CHANNEL}. */
+    void deploy(Path directory, DeployOptions options);
+
+    /** Queries all members about that deployment. */
+    DeploymentReport deployment();
 }

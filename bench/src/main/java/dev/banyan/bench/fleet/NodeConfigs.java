@@ -39,6 +39,7 @@ final class NodeConfigs {
                 Map<String, Object> settings = new TreeMap<>();
                 settings.put("banyan.name", name);
                 settings.put("banyan.light", !nodes.standalone());
+                settings.put("banyan.deploy.from", name.equals(layout.source()) ? List.of() : List.of(layout.source()));
                 settings.put(
                         "banyan.state-directory",
                         directory.of(name).resolve("state").toString());

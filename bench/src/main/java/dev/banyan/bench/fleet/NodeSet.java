@@ -42,6 +42,8 @@ final class NodeSet {
             case NAMES -> new Fleet.Names(source(order).names());
             case SURVEY -> new Fleet.Names(source(order).survey());
             case SEND -> done(() -> source(order).send(Path.of(order.text()), order.number()));
+            case DEPLOY -> done(() -> source(order).deploy(Path.of(order.text()), DeployPhase.OPTIONS));
+            case DEPLOYMENT -> source(order).deployment();
             case UNLIMIT -> done(source(order)::unlimit);
             case SENDING -> source(order).sending();
             case PUBLISH -> source(order).publish((int) order.number(), Duration.ofMillis(order.timeoutMillis()));

@@ -23,6 +23,10 @@ record Order(Kind kind, String source, String text, long number, long timeoutMil
         UNLIMIT,
         SENDING,
         PUBLISH,
-        PUT
+        PUT,
+        /** Starts a deployment of the directory {@code text}. */
+        DEPLOY,
+        /** Reports on that deployment. */
+        DEPLOYMENT
     }
 }

@@ -15,6 +15,8 @@ public enum Phase {
     TOPIC,
     /** One node changes its value in a state table. */
     STATE,
+    /** A deployment in waves, and a query for its status. */
+    DEPLOY,
     /** The fleet is left alone. */
     IDLE,
     /** A quarter of the nodes, including the root, is killed during a transfer. */

@@ -101,7 +101,7 @@ class FleetRunTest {
 
     @Test
     void standaloneNodesWorkAndLeaveNothingBehindWhenTheBenchmarkIsKilled() throws Exception {
-        start("--nodes=4", "--nodes-per-jvm=1", "--phases=members,file,topic,state,idle", "--settle=1h");
+        start("--nodes=4", "--nodes-per-jvm=1", "--phases=members,file,topic,state,deploy,idle", "--settle=1h");
         await().atMost(PATIENCE).until(() -> err().contains("banyan: state ") || !bench.isAlive());
         assertThat(err()).contains("members passed", "file passed", "topic passed", "state passed");
         assertThat(survivors()).hasSize(4);

@@ -1,0 +1,56 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.distribute.RandomFile;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.cli.text.Format;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** A deployment from the source to the other running nodes, with a canary and four further waves. The benchmark verifies the copies on disk itself. */
+record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
+    static final DeployOptions OPTIONS = DeployOptions.defaults().withCanary(1).withBatchPercent(25);
+
+    private static final String FILE = "application.bin";
+
+    /** Throws a {@link BenchException} unless all recipients become current. */
+    void run(Findings findings) {
+        Path original = directory.directory("deployed").resolve(FILE);
+        RandomFile.write(original, bytes, Phase.DEPLOY.toString().hashCode());
+        List<String> recipients = fleet.recipients();
+        double start = fleet.now();
+        fleet.askSource(Order.Kind.DEPLOY, String.valueOf(original.getParent()), 0);
+        double end = fleet.await("the rollout", snapshot -> {
+            DeploymentReport report = report();
+            if (report.finished() && !report.succeeded()) {
+                throw new BenchException("the rollout " + report.reason());
+            }
+            return report.finished() && report.count(DeploymentStatus.MemberState.CURRENT) == recipients.size()
+                    ? Optional.empty()
+                    : Optional.of(report.generation().state() + ", wave " + report.wave() + ", " + report.counts());
+        });
+        FileDelivery.requireIdentical(
+                original,
+                recipients.stream()
+                        .map(node -> directory
+                                .receivedBy(node)
+                                .resolve(FleetNode.CHANNEL)
+                                .resolve(FILE))
+                        .toList());
+        double asked = fleet.now();
+        DeploymentReport report = report();
+        findings.state(Format.bytes(bytes) + " current at all " + findings.counted("recipients", recipients.size())
+                + " recipients in " + findings.seconds("deploySeconds", end - start) + ", in "
+                + findings.counted("waves", report.wave()) + " waves of " + report.waveSizes());
+        findings.state(
+                "the status of " + findings.counted("reported", report.count(DeploymentStatus.MemberState.CURRENT))
+                        + " current members in " + findings.seconds("statusSeconds", fleet.now() - asked));
+    }
+
+    private DeploymentReport report() {
+        return fleet.askSource(Order.Kind.DEPLOYMENT, DeploymentReport.class);
+    }
+}
