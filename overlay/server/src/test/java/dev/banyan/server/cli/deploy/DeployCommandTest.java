@@ -277,6 +277,27 @@ class DeployCommandTest {
     }
 
     @Test
+    void failedDeploymentsDoNotPruneTheStableVersion() throws IOException {
+        cluster.deploy(cluster.build("pruned", "1"), "--keep-versions", "0").succeeds();
+        Path stable = cluster.received("web-1", "pruned").toRealPath();
+        for (String version : List.of("2", "3")) {
+            cluster.deploy(
+                            cluster.build("pruned", version, "hook", "exit 1"),
+                            "--keep-versions",
+                            "0",
+                            "--on-failure",
+                            "pause",
+                            "--supersede")
+                    .fails("the hook failed");
+        }
+
+        cluster.run("rollback", "pruned").succeeds();
+
+        assertRunning("pruned", "1");
+        assertThat(cluster.received("web-1", "pruned").toRealPath()).isEqualTo(stable);
+    }
+
+    @Test
     void aSingleFileIsDeployedAsAFile() throws IOException {
         Path jar = Files.writeString(root.resolve("app 1.0.jar"), "one");
         cluster.deploy(jar, "--name", "my app.jar").succeeds();

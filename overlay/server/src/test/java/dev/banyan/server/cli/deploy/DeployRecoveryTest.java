@@ -3,10 +3,14 @@ package dev.banyan.server.cli.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +58,36 @@ class DeployRecoveryTest {
                             .getNotAfter()
                             .toInstant()
                             .isBefore(Instant.now())));
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void aNewMemberConvergesAfterTheCaHasBeenReplaced() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {
+            cluster.deploy(cluster.build("shop", "1"), "--min-reachable", "0", "--detach")
+                    .succeeds();
+            Path next = root.resolve("ca2");
+            TokenCluster.run("ca", "init", "--directory", next.toString()).succeeds();
+            IdentityDirectory identity = cluster.nodes.identity(DeployCluster.ISSUER);
+            Path trusted = identity.path().resolve("trusted.pem");
+            String authority = Files.readString(next.resolve("ca.pem"));
+            Files.writeString(trusted, authority, StandardOpenOption.APPEND);
+            cluster.run("reload").succeeds();
+            for (String file : List.of("ca.key", "ca.pem")) {
+                Files.write(
+                        identity.path().resolveSibling("issuer").resolve(file), Files.readAllBytes(next.resolve(file)));
+            }
+            cluster.run("reload").succeeds();
+            X509Certificate before = identity.certificate();
+            await().until(() -> !identity.certificate().equals(before));
+            Files.writeString(trusted, authority);
+            cluster.run("reload").succeeds();
+
+            cluster.nodes.join(cluster.nodes.token(), "web-1").succeeds();
+            cluster.start("web-1");
+
+            awaitHookRuns(cluster, "web-1", "1");
         }
     }
 

@@ -55,7 +55,7 @@ public final class TokenCluster implements AutoCloseable {
         this.root = root;
     }
 
-    static Run run(String... arguments) {
+    public static Run run(String... arguments) {
         RecordedConsole console = RecordedConsole.piped();
         return new Run(Main.run(console.console(), arguments), console.out(), console.err());
     }
