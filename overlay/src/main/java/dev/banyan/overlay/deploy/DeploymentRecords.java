@@ -117,14 +117,23 @@ public final class DeploymentRecords {
         return merged(group, name, author -> true);
     }
 
+    /** The last generation of each author that this member follows. */
+    List<Generation> heads(String group, String name) {
+        return ledgers(group, name, settings::follows)
+                .flatMap(ledger -> ledger.head().stream())
+                .toList();
+    }
+
     private Ledger merged(String group, String name, Predicate<String> authors) {
+        return ledgers(group, name, authors).reduce(Ledger::merge).orElse(Ledger.EMPTY);
+    }
+
+    private Stream<Ledger> ledgers(String group, String name, Predicate<String> authors) {
         String key = key(group, name);
         return records.getOrDefault(key, Map.of()).keySet().stream()
                 .filter(authors)
                 .flatMap(author -> Stream.ofNullable(decoded.get(new RecordId(author, key))))
-                .map(LedgerCodec.Entry::ledger)
-                .reduce(Ledger::merge)
-                .orElse(Ledger.EMPTY);
+                .map(LedgerCodec.Entry::ledger);
     }
 
     /** The ledger to display: the trusted one or, if that is empty, whatever other nodes have written. */

@@ -62,7 +62,7 @@ public final class DeploymentService implements Deployments {
         this.rollouts = new Rollouts(context, surveys);
         this.queries = new StatusQueries(context, surveys);
         this.commands = new OperatorCommands(context, surveys, rollouts, supply);
-        wiring.storage().protect(followers::follows);
+
         wiring.transfers().acceptDeployed(followers::accept);
     }
 

@@ -7,10 +7,12 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.deploy.core.Permits;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
@@ -66,11 +68,11 @@ final class FollowerRunner implements Follower.Actions {
         this.versions = versions;
         String group = context.host().group();
         Optional<DeploymentFile> file = versions.state();
-        this.conflict = file.filter(other -> !other.group().equals(group))
+        this.conflict = file.filter(other -> other.isInUse() && !other.group().equals(group))
                 .map(other -> name + " is deployed in group " + other.group()
                         + " too; remove that deployment, or use another receive directory");
-        this.stored = file.filter(own -> conflict.isEmpty())
-                .orElseGet(() -> DeploymentFile.of(group, List.of(), Optional.empty()));
+        this.stored = file.filter(own -> own.group().equals(group))
+                .orElseGet(() -> DeploymentFile.of(group, List.of(), Optional.empty(), Lineage.NONE));
         DeploySettings settings = context.settings();
         this.follower = new Follower(
                 now(),
@@ -78,6 +80,7 @@ final class FollowerRunner implements Follower.Actions {
                 new Follower.Programs(
                         settings.hasHook(), !settings.healthCheck().isEmpty()),
                 stored.installed(),
+                stored.lineage(),
                 this);
     }
 
@@ -90,12 +93,12 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     /** Applies the records and labels as they are now. */
-    void update(Ledger followed, boolean isTarget) {
+    void update(Ledger followed, List<Generation> heads, boolean isTarget) {
         // A deployer retains its versions for the others, even if it is no target.
         deployed = context.trusted(name).live().stream()
                 .flatMap(head -> Stream.concat(Stream.of(head.intent().desired()), head.intent().stable().stream()))
                 .toList();
-        follower.update(followed, isTarget);
+        follower.update(followed, heads, isTarget);
         reconcile();
     }
 
@@ -197,7 +200,8 @@ final class FollowerRunner implements Follower.Actions {
                 Stream.concat(deployed.stream(), follower.pinned().stream())
                         .distinct()
                         .toList(),
-                installed);
+                installed,
+                follower.lineage());
         if (!next.equals(stored)) {
             stored = next;
             write();

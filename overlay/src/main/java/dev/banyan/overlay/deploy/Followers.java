@@ -6,11 +6,13 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.DeployedName;
+import dev.banyan.overlay.release.Reservations;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,7 @@ final class Followers {
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<String> listener = this::changed;
+    private final Reservations.Source reserved = this::follows;
     private volatile boolean started;
 
     /** Confined to the thread. */
@@ -47,6 +50,7 @@ final class Followers {
     Followers(DeployContext context, RootRequests root) {
         this.context = context;
         this.root = root;
+        context.storage().directories().reservations().add(reserved);
     }
 
     /** Starts to follow when the member has a position in the tree. */
@@ -66,6 +70,7 @@ final class Followers {
     }
 
     void stop() {
+        context.storage().directories().reservations().remove(reserved);
         context.records().unlisten(context.host().group(), listener);
     }
 
@@ -96,13 +101,16 @@ final class Followers {
             FollowerRunner runner = runners.get(name);
             if (runner == null || !runner.path().equals(versions.path())) {
                 if (runner != null) {
-                    runner.update(Ledger.EMPTY, false);
+                    runner.update(Ledger.EMPTY, List.of(), false);
                 }
                 runner = new FollowerRunner(context, root, name, versions);
                 runners.put(name, runner);
             }
             Ledger followed = followed(name);
-            runner.update(followed, followed.head().filter(this::isTarget).isPresent());
+            runner.update(
+                    followed,
+                    context.records().heads(context.host().group(), name),
+                    followed.head().filter(this::isTarget).isPresent());
         } catch (IOException | InvalidPathException e) {
             LOG.warn(
                     "cannot follow the deployment of {}: {}; retrying in {}",
@@ -133,8 +141,16 @@ final class Followers {
                         head.intent().selector(), context.host().labels());
     }
 
+    private boolean follows(Path directory, String name) {
+        return context.storage()
+                        .directory()
+                        .filter(own -> own.toAbsolutePath().normalize().equals(directory))
+                        .isPresent()
+                && follows(name);
+    }
+
     /** Whether this member follows a deployment of the name. */
-    boolean follows(String name) {
+    private boolean follows(String name) {
         return !context.settings().from().isEmpty()
                 && followed(name).live().filter(this::isTarget).isPresent();
     }

@@ -19,6 +19,7 @@ import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.deploy.core.Waves;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.tree.config.Names;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,8 +47,8 @@ final class LedgerCodec {
     private static final int INFLATED_BYTES_MAX = 512 * 1024;
     private static final int NAMES_MAX = 2048;
 
-    /** No honest author reaches it, and it leaves room to count further. */
-    private static final long COUNTER_MAX = 1 << 30;
+    /** No honest author reaches it. */
+    private static final long COUNTER_MAX = Intent.NUMBER_MAX;
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
@@ -136,7 +137,7 @@ final class LedgerCodec {
                 count(in),
                 in.text(),
                 Intent.Kind.valueOf(in.text()),
-                in.text(),
+                node(in),
                 in.number(),
                 in.text(),
                 in.text(),
@@ -155,7 +156,7 @@ final class LedgerCodec {
             throw new IllegalArgumentException("the ID of a generation is malformed");
         }
         if (!intent.selector().isEmpty()) {
-            Selector.parse(intent.selector());
+            DeployOptions.defaults().withSelector(Selector.parse(intent.selector()));
         }
         return intent;
     }
@@ -210,7 +211,7 @@ final class LedgerCodec {
 
     private static Progress progress(FieldReader in) {
         return new Progress(
-                new Progress.Turn(count(in), in.text(), count(in)),
+                new Progress.Turn(count(in), node(in), count(in)),
                 Progress.Phase.valueOf(in.text()),
                 count(in),
                 in.flag(),
@@ -244,6 +245,14 @@ final class LedgerCodec {
         IntBuffer hashes = ByteBuffer.wrap(in.bytes()).asIntBuffer();
         return new Tickets(
                 IntStream.range(0, hashes.limit()).mapToObj(hashes::get).toList());
+    }
+
+    private static String node(FieldReader in) {
+        String name = in.text();
+        if (!Names.NODE.matcher(name).matches()) {
+            throw new IllegalArgumentException("a node name is malformed");
+        }
+        return name;
     }
 
     private static int count(FieldReader in) {

@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
@@ -55,7 +56,8 @@ public final class DeployedName {
         synchronized (versions.lock()) {
             VersionLayout layout = versions.layout();
             if (state.installed().isEmpty()
-                    && (state.pinned().isEmpty() || versions.all().isEmpty())) {
+                    && ((!state.isInUse() && state.lineage().equals(Lineage.NONE))
+                            || versions.all().isEmpty())) {
                 if (!Files.deleteIfExists(layout.deploymentFile())) {
                     return;
                 }
@@ -93,6 +95,9 @@ public final class DeployedName {
     public Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
         VersionId id = idOf(content);
         versions.requireName();
+        if (!content.shared().isEmpty()) {
+            new SharedStorage(path(), opener).requireOwn();
+        }
         versions.identify(id.manifest());
         if (verify) {
             verify(id);
@@ -147,7 +152,7 @@ public final class DeployedName {
                         "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
         // Not under the lock, because shared storage may have to be copied.
         new SharedPaths(version.directory())
-                .link(path(), content.shared(), versions.current().map(StoredVersion::files));
+                .link(new SharedStorage(path(), opener), content.shared(), versions.current());
         version.exposeFile(content.file());
         synchronized (versions.lock()) {
             History history = versions.history();

@@ -2,6 +2,7 @@ package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Installed;
+import dev.banyan.overlay.deploy.core.Lineage;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,18 +18,26 @@ import org.slf4j.LoggerFactory;
  * @param group the group in which the name is deployed
  * @param pinned the versions that are not pruned
  */
-public record DeploymentFile(int format, String group, List<Content> pinned, Optional<Installed> installed) {
+public record DeploymentFile(
+        int format, String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
     private static final int FORMAT = 1;
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
 
     public DeploymentFile {
         Objects.requireNonNull(group, "group");
+        Objects.requireNonNull(lineage, "lineage");
         pinned = List.copyOf(pinned);
     }
 
     /** A file in the current format. */
-    public static DeploymentFile of(String group, List<Content> pinned, Optional<Installed> installed) {
-        return new DeploymentFile(FORMAT, group, pinned, installed);
+    public static DeploymentFile of(
+            String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
+        return new DeploymentFile(FORMAT, group, pinned, installed, lineage);
+    }
+
+    /** Whether the deployment still claims the name. After a removal, the file holds only the lineage. */
+    public boolean isInUse() {
+        return installed.isPresent() || !pinned.isEmpty();
     }
 
     /** Empty if there is none or it is damaged. The deployment's record then restores it. */

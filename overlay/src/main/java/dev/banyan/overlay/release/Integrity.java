@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -45,13 +46,38 @@ final class Integrity {
         }
     }
 
-    private Optional<String> check(FileChannel manifest) throws IOException {
-        id.add(manifest, manifest.size());
-        ManifestReader entries = ManifestIndex.of(
+    /** The files and links at or below a relative path that appear to be as they were sent. No contents are read. */
+    static Set<Path> untouched(StoredVersion version, Path below, FileOpener opener) throws IOException {
+        Set<Path> paths = new HashSet<>();
+        try (FileChannel manifest = version.openManifest(opener)) {
+            for (ManifestReader entries = entries(version, manifest); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                Path relative = RawNames.toPath(entry.path());
+                Path path = version.files().resolve(relative);
+                if (relative.startsWith(below) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                    FileStatus facts = FileStatus.of(path);
+                    if (facts.type() == FileStatus.Type.LINK
+                            || (facts.sizeBytes() == entry.sizeBytes()
+                                    && DirectoryContent.isTimeOf(entry.modified(), facts.modified()))) {
+                        paths.add(relative);
+                    }
+                }
+            }
+        }
+        return paths;
+    }
+
+    private static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
+        return ManifestIndex.of(
                         (position, length, into) -> Positional.read(manifest, position, length, into),
                         manifest.size(),
                         version.metadata().contentBytes())
                 .read();
+    }
+
+    private Optional<String> check(FileChannel manifest) throws IOException {
+        id.add(manifest, manifest.size());
+        ManifestReader entries = entries(version, manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             try {

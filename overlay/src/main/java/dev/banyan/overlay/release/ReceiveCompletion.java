@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The last steps of one transfer on this member: runs the hook and derives the result that the sender is told. Any thread. */
 public final class ReceiveCompletion implements Activation.Listener {
     private final Hooks hooks;
+    private final Reservations reservations;
     private final TransferHeader header;
     private final BooleanSupplier isAuthentic;
 
@@ -28,9 +29,10 @@ public final class ReceiveCompletion implements Activation.Listener {
     private volatile Optional<String> requiredContent = Optional.empty();
 
     /** @param isAuthentic whether the transfer may start a hook; a repeated release is reported before its signature is verified */
-    public ReceiveCompletion(Hooks hooks, TransferHeader header, BooleanSupplier isAuthentic) {
+    public ReceiveCompletion(ReceiveStorage storage, TransferHeader header, BooleanSupplier isAuthentic) {
         this.isAuthentic = isAuthentic;
-        this.hooks = hooks;
+        this.hooks = storage.hooks();
+        this.reservations = storage.directories().reservations();
         this.header = header;
     }
 
@@ -79,6 +81,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         if (header.kind().isDirectory() || repeatedFile().isPresent()) {
             return;
         }
+        requireNotDeployed(target);
         owe(target, what, "", wasThere);
         ReceivedFiles.Delivery file = delivery;
         if (file != null && hook != null) {
@@ -88,8 +91,20 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     @Override
     public void activating(Activation about) throws StoreException {
+        if (about.change() != Activation.Change.REPEAT) {
+            requireNotDeployed(about.target());
+        }
         owe(about.target(), about.files(), about.version(), about.change() != Activation.Change.SWITCH);
         activation = about;
+    }
+
+    /** The name may have been deployed since the transfer was announced. */
+    private void requireNotDeployed(Path target) throws StoreException {
+        Optional<String> refusal =
+                reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
+        if (refusal.isPresent()) {
+            throw new StoreException(StoreException.Kind.NAME_REFUSED, refusal.get());
+        }
     }
 
     private void owe(Path target, Path what, String version, boolean wasThere) throws StoreException {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Predicate;
 
 /** Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread. */
 public final class ReceiveStorage {
@@ -20,7 +19,6 @@ public final class ReceiveStorage {
     private final Hooks hooks;
     private final DiskPool disk;
     private volatile Optional<Path> directory;
-    private volatile Predicate<String> isDeployed = name -> false;
 
     /** @param directory the initial receive directory */
     public ReceiveStorage(
@@ -46,20 +44,9 @@ public final class ReceiveStorage {
         directory = Optional.of(next);
     }
 
-    /** Sets the test for the names that follow a deployment. It must not block. */
-    public void protect(Predicate<String> deployed) {
-        isDeployed = deployed;
-    }
-
     /** Why a file, release or rollback must not change a name. */
     public Optional<String> refusal(String name) {
-        String owner = name.endsWith(SharedPaths.SUFFIX) && !isDeployed.test(name)
-                ? name.substring(0, name.length() - SharedPaths.SUFFIX.length())
-                : name;
-        return isDeployed.test(owner)
-                ? Optional.of("refused: " + owner
-                        + " follows a deployment; use 'banyan deploy', or end it with 'banyan deployments remove'")
-                : Optional.empty();
+        return directory.flatMap(path -> directories.reservations().refusal(path, name));
     }
 
     public ReceivedDirectories directories() {

@@ -41,6 +41,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     private final FileOpener opener;
     private final InstantSource clock;
     private final Pruning pruning;
+    private final Reservations reservations;
     private final Activation.Listener listener;
 
     /**
@@ -49,7 +50,7 @@ public final class ReceivedDirectories implements DirectoryStore {
      * @param disk prunes previous versions; may refuse
      */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk) {
-        this(ownersAllowed, opener, clock, new Pruning(clock, disk), activation -> {});
+        this(ownersAllowed, opener, clock, new Pruning(clock, disk), new Reservations(), activation -> {});
     }
 
     private ReceivedDirectories(
@@ -57,17 +58,24 @@ public final class ReceivedDirectories implements DirectoryStore {
             FileOpener opener,
             InstantSource clock,
             Pruning pruning,
+            Reservations reservations,
             Activation.Listener listener) {
         this.ownersAllowed = ownersAllowed;
         this.opener = opener;
         this.clock = clock;
         this.pruning = pruning;
+        this.reservations = reservations;
         this.listener = listener;
     }
 
     /** The same directories for one transfer, whose listener is told before the name changes. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
-        return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, other);
+        return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, reservations, other);
+    }
+
+    /** The names that follow a deployment. */
+    public Reservations reservations() {
+        return reservations;
     }
 
     /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */

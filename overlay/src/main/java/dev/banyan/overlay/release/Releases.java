@@ -227,7 +227,7 @@ public final class Releases {
             result.accept(new MemberState.Failed(refusal.orElse(ReceiveStorage.NO_DIRECTORY)));
             return;
         }
-        ReceiveCompletion arrival = new ReceiveCompletion(storage.hooks(), rollback, () -> true);
+        ReceiveCompletion arrival = new ReceiveCompletion(storage, rollback, () -> true);
         var unused = supply.obtain(rollback, directory)
                 .thenCompose(ready -> storage.<MemberState>onDisk(() -> {
                     storage.directories().reportingTo(arrival).rollBack(directory, rollback);

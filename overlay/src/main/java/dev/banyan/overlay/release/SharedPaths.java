@@ -1,21 +1,16 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.bulk.disk.CommitGuard;
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -31,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * @param holder the directory of the version
  */
 record SharedPaths(Path holder) {
-    static final String SUFFIX = ".shared";
 
     private static final String SHIPPED = "shipped";
     private static final String LIST = "shared";
@@ -63,11 +57,10 @@ record SharedPaths(Path holder) {
     /**
      * Links exactly these paths.
      *
-     * @param name the deployed name, beside which the storage is
-     * @param running the files of the current version. Storage that does not exist yet starts with their content, so that uploads survive
+     * @param running the current version, whose data at these paths is carried over
      */
-    void link(Path name, List<String> paths, Optional<Path> running) throws IOException {
-        Path storage = name.resolveSibling(name.getFileName() + SUFFIX);
+    void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running) throws IOException {
+        Path storage = shared.root();
         List<String> before = linked();
         for (String path : before) {
             if (!paths.contains(path)) {
@@ -80,12 +73,8 @@ record SharedPaths(Path holder) {
         for (String path : paths) {
             Path relative = Path.of(path);
             Path inVersion = createParents(Versions.filesIn(holder), relative);
+            shared.prepare(path, running, Versions.filesIn(holder));
             if (!isLink(inVersion, storage.resolve(relative))) {
-                Optional<Path> initial = Stream.concat(running.stream(), Stream.of(Versions.filesIn(holder)))
-                        .filter(files -> isPlain(files, relative))
-                        .map(files -> files.resolve(relative))
-                        .findFirst();
-                create(storage, relative, initial, path.endsWith("/"));
                 replace(inVersion, relative, storage);
             }
         }
@@ -97,16 +86,6 @@ record SharedPaths(Path holder) {
 
     private static boolean isLink(Path link, Path shared) throws IOException {
         return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
-    }
-
-    /** Whether a path exists and involves no link, which could lead out of the version. */
-    private static boolean isPlain(Path root, Path relative) {
-        for (int count = 1; count <= relative.getNameCount(); count++) {
-            if (Files.isSymbolicLink(root.resolve(relative.subpath(0, count)))) {
-                return false;
-            }
-        }
-        return Files.exists(root.resolve(relative));
     }
 
     private void replace(Path inVersion, Path relative, Path storage) throws IOException {
@@ -144,7 +123,7 @@ record SharedPaths(Path holder) {
     }
 
     /** A build may have made the directory that contains the path read-only. */
-    private static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
+    static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
         File parent = Objects.requireNonNull(path.getParent()).toFile();
         boolean isOpened = !parent.canWrite() && parent.setWritable(true);
         try {
@@ -170,45 +149,5 @@ record SharedPaths(Path holder) {
             }
         }
         return root.resolve(relative);
-    }
-
-    /** Creates the storage unless it exists. The operator may have replaced any part of it with a link, for example to a network mount. */
-    private static void create(Path storage, Path relative, Optional<Path> initial, boolean isDirectory)
-            throws IOException {
-        Path shared = storage.resolve(relative);
-        if (Files.exists(shared, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        for (int count = 0; count < relative.getNameCount(); count++) {
-            Path parent = count == 0 ? storage : storage.resolve(relative.subpath(0, count));
-            if (!Files.isDirectory(parent)) {
-                VersionLayout.openToAll(Files.createDirectory(parent));
-            }
-        }
-        if (initial.isPresent()) {
-            Path partial = shared.resolveSibling(".banyan-partial");
-            RecursiveDelete.delete(partial);
-            copy(initial.get(), partial);
-            Files.move(partial, shared, StandardCopyOption.ATOMIC_MOVE);
-        } else if (isDirectory || !String.valueOf(relative.getFileName()).contains(".")) {
-            VersionLayout.openToAll(Files.createDirectory(shared));
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        BasicFileAttributes attributes =
-                Files.readAttributes(from, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (attributes.isOther()) {
-            return;
-        }
-        Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
-        if (attributes.isDirectory()) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
-                for (Path child : children) {
-                    Path copy = to.resolve(child.getFileName());
-                    whileWritable(copy, () -> copy(child, copy));
-                }
-            }
-        }
     }
 }

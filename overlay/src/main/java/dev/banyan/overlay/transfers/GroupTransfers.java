@@ -418,7 +418,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             this.id = header.id();
             this.number = number;
             this.sink = handler.openSink(closed);
-            this.completion = new ReceiveCompletion(storage.hooks(), header, this::isAuthentic);
+            this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
             this.verification = header.isRelayedOnlyBy(self) || handler.isAuthorised()
                     ? Optional.empty()
                     : wiring.sources().verification(group.name(), header, completion::isRepeat);

@@ -161,7 +161,9 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
-        Intent last = (deleteFiles ? ledger.head() : ledger.live())
+        Intent last = (deleteFiles
+                        ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)
+                        : ledger.live())
                 .orElseGet(this::live)
                 .intent();
         Intent.Kind kind = deleteFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE;
@@ -229,6 +231,11 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             Optional<Content> stable,
             Strategy strategy) {
         long number = ledger.head().map(head -> head.intent().number()).orElse(0L) + 1;
+        if (number > Intent.NUMBER_MAX) {
+            throw new CommandRefusedException("the generation number of " + name
+                    + " has reached its limit, which only a forged record can cause; remove "
+                    + ledger.head().orElseThrow().intent().author() + " from banyan.deploy.from on all nodes");
+        }
         return new Intent(
                 number,
                 stamp.id(),

@@ -68,6 +68,8 @@ public final class Follower {
     private final PermitClient permit;
 
     private Ledger ledger = Ledger.EMPTY;
+    private List<Generation> heads = List.of();
+    private Lineage lineage;
     private boolean isTarget;
     private Optional<Installed> installed;
     private @Nullable Goal goal;
@@ -83,20 +85,40 @@ public final class Follower {
     private long retryNanos;
 
     /** @param stored the last activation that was saved */
-    public Follower(long nowNanos, String self, Programs programs, Optional<Installed> stored, Actions actions) {
+    public Follower(
+            long nowNanos,
+            String self,
+            Programs programs,
+            Optional<Installed> stored,
+            Lineage lineage,
+            Actions actions) {
         this.self = self;
         this.programs = programs;
         this.installed = stored;
+        this.lineage = lineage;
         this.actions = actions;
         this.staging = new Staging(actions);
         this.permit = new PermitClient(actions::permit);
         this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
     }
 
-    /** Sets the merged ledger of the authorised authors, and whether the member matches the selector of its head. */
-    public void update(Ledger next, boolean matches) {
+    /**
+     * Sets the records of the authorised authors.
+     *
+     * @param next their merged ledger
+     * @param authorHeads the last generation of each author
+     * @param matches whether the member matches the selector of the merged ledger's head
+     */
+    public void update(Ledger next, List<Generation> authorHeads, boolean matches) {
         ledger = next;
+        heads = authorHeads;
         isTarget = matches;
+        lineage = lineage.at(lineage.generation(), ledger, heads);
+    }
+
+    /** The member's position, to be stored after each {@link #reconcile}. */
+    public Lineage lineage() {
+        return lineage;
     }
 
     public void inspected(long number, Inspection result) {
@@ -161,6 +183,7 @@ public final class Follower {
     }
 
     private void save(Installed next) {
+        lineage = lineage.at(next.generation(), ledger, heads);
         installed = Optional.of(next);
         actions.save(next);
     }
@@ -168,7 +191,7 @@ public final class Follower {
     /** Takes the steps that are due, and returns when to call it again at the latest, or {@link TreeProtocol#NEVER}. */
     public long reconcile(long nowNanos) {
         Goal next = ledger.live()
-                .filter(head -> isTarget && !isVoided(head))
+                .filter(head -> isTarget && !lineage.isAheadOf(ledger))
                 .map(head -> Goal.of(ledger, head, self, installed))
                 .orElse(null);
         if (next == null) {
@@ -189,24 +212,18 @@ public final class Follower {
         return Math.min(wakeNanos, permit.poll(nowNanos));
     }
 
-    /** Whether the generation that the member runs has vanished from the ledger, as after a revocation. That must not change what runs. */
-    private boolean isVoided(Generation head) {
-        return installed
-                .filter(last -> last.lineage().contains(head.id())
-                        && ledger.find(last.generation()).isEmpty())
-                .isPresent();
-    }
-
     private void stopFollowing() {
         goal = null;
         gate = null;
         staging.clear();
         permit.release();
         Intent removal = ledger.head()
-                .filter(head -> head.intent().removes() && !isVoided(head))
+                .filter(head -> head.intent().removes() && !lineage.isAheadOf(ledger))
                 .map(Generation::intent)
                 .orElse(null);
-        if (removal != null && installed.isPresent() && !busy) {
+        // A member that has been removed without its files still has to delete them on request.
+        if (removal != null && !busy && (installed.isPresent() || lineage.precedes(removal))) {
+            lineage = lineage.at(removal.id(), ledger, heads);
             installed = Optional.empty();
             actions.forget(removal.kind() == Intent.Kind.PURGE && isTarget);
         }
@@ -313,7 +330,7 @@ public final class Follower {
         Installed next = new Installed(
                 content,
                 to.token(),
-                to.lineage(),
+                to.head().id(),
                 run,
                 Installed.Outcome.PENDING,
                 "",

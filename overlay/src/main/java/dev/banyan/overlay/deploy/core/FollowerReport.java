@@ -16,7 +16,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
     Report of(@Nullable Goal goal, boolean isTarget, boolean isActivating, String blocker) {
         if (goal == null) {
             return isTarget && ledger.live().isPresent()
-                    ? report(Report.State.DRIFTED, "runs a generation whose record is no longer valid; deploy again")
+                    ? report(Report.State.FAILED, "runs a generation whose record is no longer valid; deploy again")
                     : report(Report.State.BEHIND, "");
         }
         if (isActivating) {

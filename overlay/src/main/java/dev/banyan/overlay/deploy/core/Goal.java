@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -10,20 +9,14 @@ import java.util.stream.Stream;
  * @param target the version that the member's state refers to; empty after an aborted first deployment that leaves nothing to return to
  * @param run the version to run now: the target, or another one until the member's wave
  * @param admitted whether a wave tells the member to activate the target
- * @param lineage as in {@link Installed}
+ *
  */
-record Goal(
-        Generation head,
-        Optional<Content> target,
-        Optional<Content> run,
-        boolean admitted,
-        String token,
-        List<String> lineage) {
+record Goal(Generation head, Optional<Content> target, Optional<Content> run, boolean admitted, String token) {
     static Goal of(Ledger ledger, Generation head, String self, Optional<Installed> installed) {
-        List<String> lineage = ledger.generations().stream().map(Generation::id).toList();
+
         if (head.phase().isFinal()) {
             Optional<Content> target = head.lastStable().or(() -> installed.flatMap(Installed::sent));
-            return new Goal(head, target, target, false, head.token(), lineage);
+            return new Goal(head, target, target, false, head.token());
         }
         Optional<Content> desired = Optional.of(head.intent().desired());
         boolean admitted = head.admits(self);
@@ -34,7 +27,7 @@ record Goal(
                         .map(Installed::content)
                         .or(head::lastStable)
                         .or(() -> installed.flatMap(Installed::sent));
-        return new Goal(head, desired, run, admitted, head.token(), lineage);
+        return new Goal(head, desired, run, admitted, head.token());
     }
 
     /** A member that an unfinished rollout has switched is not switched back just to wait for its next wave. */

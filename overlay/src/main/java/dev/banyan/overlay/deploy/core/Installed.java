@@ -7,7 +7,7 @@ import java.util.Optional;
  * A member's last activation. It is stored before the switch, so that a restart completes it.
  *
  * @param token the {@link Generation#token} under which the activation was started or last confirmed
- * @param lineage the ID of that generation, followed by those of the generations that the ledger had besides
+ * @param generation the ID of that generation
  * @param run identifies the run of the hook; empty if none is needed, because a sent version was adopted
  * @param detail the cause of a failure
  * @param sent the version that the member ran before its first deployment
@@ -15,7 +15,7 @@ import java.util.Optional;
 public record Installed(
         Content content,
         String token,
-        List<String> lineage,
+        String generation,
         String run,
         Outcome outcome,
         String detail,
@@ -29,15 +29,8 @@ public record Installed(
     }
 
     public Installed {
-        lineage = List.copyOf(lineage);
-        output = List.copyOf(output);
-        if (lineage.isEmpty()) {
-            throw new IllegalArgumentException("an activation needs a generation");
-        }
-    }
 
-    String generation() {
-        return lineage.get(0);
+        output = List.copyOf(output);
     }
 
     boolean is(Content other, Outcome expected) {
@@ -45,10 +38,10 @@ public record Installed(
     }
 
     Installed ended(Outcome result, String cause, List<String> lines) {
-        return new Installed(content, token, lineage, run, result, cause, lines, sent);
+        return new Installed(content, token, generation, run, result, cause, lines, sent);
     }
 
     Installed confirmed(Goal goal) {
-        return new Installed(content, goal.token(), goal.lineage(), run, outcome, detail, output, sent);
+        return new Installed(content, goal.token(), goal.head().id(), run, outcome, detail, output, sent);
     }
 }

@@ -22,6 +22,9 @@ public record Intent(
         Content desired,
         Optional<Content> stable,
         Strategy strategy) {
+    /** The highest generation number. */
+    public static final int NUMBER_MAX = 1 << 30;
+
     /** The commands. Among concurrent intents, a later constant wins. The names are part of the stored format. */
     public enum Kind {
         DEPLOY,

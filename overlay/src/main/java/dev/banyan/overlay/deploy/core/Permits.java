@@ -25,7 +25,9 @@ public final class Permits {
     private static final long RETRY_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int QUEUES_MAX = 256;
-    private static final int MEMBERS_MAX = 20_000;
+
+    /** Leases in all queues together. */
+    private static final int LEASES_MAX = 50_000;
 
     /** A member's use of a permit. The names are part of the wire format. */
     public enum Use {
@@ -60,6 +62,10 @@ public final class Permits {
             return members.computeIfAbsent(use, key -> new LinkedHashMap<>());
         }
 
+        int size() {
+            return members.values().stream().mapToInt(Map::size).sum();
+        }
+
         void expire(long nowNanos) {
             for (Map<String, Long> leases : members.values()) {
                 Iterator<Long> oldest = leases.values().iterator();
@@ -86,7 +92,9 @@ public final class Permits {
 
     public Reply handle(long nowNanos, Request request) {
         Queue queue = queues.computeIfAbsent(request.queue(), key -> new Queue());
-        if (queues.size() > QUEUES_MAX) {
+        while (queues.size() > 1
+                && (queues.size() > QUEUES_MAX
+                        || queues.values().stream().mapToInt(Queue::size).sum() >= LEASES_MAX)) {
             queues.remove(queues.keySet().iterator().next());
         }
         queue.expire(nowNanos);
@@ -103,7 +111,7 @@ public final class Permits {
                                 && blocker.isEmpty()
                                 && queue.of(Use.ACTIVE).size() < request.limit()));
         Map<String, Long> leases = queue.of(granted ? Use.ACTIVE : request.use());
-        if (request.use() != Use.DONE && leases.size() < MEMBERS_MAX) {
+        if (request.use() != Use.DONE && queue.size() < LEASES_MAX) {
             leases.put(request.member(), nowNanos + LEASE_NANOS);
         }
         long retryNanos = Math.max(

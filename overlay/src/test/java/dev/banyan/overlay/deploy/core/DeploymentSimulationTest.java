@@ -167,12 +167,62 @@ class DeploymentSimulationTest {
         DeploymentSimulation world = deployed(4, 5);
         world.deploy(world.members.get(1), "good-new", strategy(0, 0), false);
         world.run(Duration.ofMinutes(1));
-        world.members.forEach(member -> member.records.remove("n01"));
-        world.members.forEach(SimulatedMember::merge);
-        world.run(Duration.ofMinutes(5));
+        dropAndRestart(world, "n01");
         assertThat(world.members.subList(1, 5)).allMatch(member -> member.current.equals("good-new"));
         world.deploy(world.members.get(0), "good-fixed", strategy(1, 0), false);
         world.run(Duration.ofMinutes(1));
         assertThat(world.members.subList(1, 5)).allMatch(member -> member.current.equals("good-fixed"));
+    }
+
+    @Test
+    void droppingADeployerDoesNotReviveARemovalThatIsOlderThanTheHistory() {
+        DeploymentSimulation world = deployed(5, 5);
+        world.command(world.members.get(0), (commands, stamp) -> commands.remove(stamp, true));
+        for (int number = 0; number <= Ledger.GENERATIONS_MAX; number++) {
+            world.run(Duration.ofMinutes(1));
+            world.deploy(world.members.get(1), "good-" + number, strategy(0, 0), false);
+        }
+        world.run(Duration.ofMinutes(1));
+
+        dropAndRestart(world, "n01");
+
+        assertThat(world.members.subList(1, 5))
+                .allMatch(member -> member.current.equals("good-" + Ledger.GENERATIONS_MAX));
+    }
+
+    @Test
+    void droppingADeployerDoesNotReviveWhatItRemoved() {
+        DeploymentSimulation world = deployed(6, 5);
+        world.command(world.members.get(1), (commands, stamp) -> commands.remove(stamp, false));
+        world.run(Duration.ofMinutes(1));
+
+        dropAndRestart(world, "n01");
+
+        assertThat(world.members).allMatch(member -> member.installed.isEmpty());
+    }
+
+    @Test
+    void aRolloutThatAVoidedOneHadSupersededCannotSucceed() {
+        DeploymentSimulation world = deployed(7, 5);
+        SimulatedMember operator = world.members.get(0);
+        world.deploy(operator, "good-paused", strategy(1, 1), false);
+        world.command(operator, (commands, stamp) -> commands.pause());
+        world.run(Duration.ofMinutes(1));
+        world.deploy(world.members.get(1), "good-voided", strategy(0, 0), true);
+        world.run(Duration.ofMinutes(1));
+        dropAndRestart(world, "n01");
+
+        world.command(operator, (commands, stamp) -> commands.resume(false));
+        world.run(Duration.ofMinutes(1));
+
+        assertThat(head(operator).phase()).isEqualTo(Progress.Phase.ABORTED);
+    }
+
+    private static void dropAndRestart(DeploymentSimulation world, String author) {
+        world.members.forEach(SimulatedMember::crash);
+        world.members.forEach(member -> member.records.remove(author));
+        world.members.forEach(SimulatedMember::start);
+        world.connect();
+        world.run(Duration.ofMinutes(5));
     }
 }

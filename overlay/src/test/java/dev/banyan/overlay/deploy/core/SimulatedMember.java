@@ -22,6 +22,7 @@ final class SimulatedMember implements Follower.Actions {
     final Map<String, Boolean> hookResults = new TreeMap<>();
     final List<String> hookRuns = new ArrayList<>();
     Optional<Installed> installed = Optional.empty();
+    Lineage lineage = Lineage.NONE;
     String current = "";
 
     boolean up;
@@ -58,7 +59,8 @@ final class SimulatedMember implements Follower.Actions {
         isRoot = false;
         wakeNanos = Long.MAX_VALUE;
         permits = new Permits(now());
-        follower = new Follower(now(), name, new Follower.Programs(true, world.hasHealthChecks), installed, this);
+        follower =
+                new Follower(now(), name, new Follower.Programs(true, world.hasHealthChecks), installed, lineage, this);
         merge();
     }
 
@@ -86,6 +88,7 @@ final class SimulatedMember implements Follower.Actions {
 
     void reconcile() {
         long wake = follower.reconcile(now());
+        lineage = follower.lineage();
         if (wake != TreeProtocol.NEVER && wake - clockOffsetNanos < wakeNanos) {
             long at = wake - clockOffsetNanos;
             assertThat(at).as("the next wake-up of %s", name).isGreaterThan(world.nowNanos);
@@ -104,7 +107,10 @@ final class SimulatedMember implements Follower.Actions {
     void merge() {
         ledger = records.values().stream().reduce(Ledger.EMPTY, Ledger::merge);
         world.ledgerChanged(this);
-        follower.update(ledger, matches);
+        follower.update(
+                ledger,
+                records.values().stream().flatMap(own -> own.head().stream()).toList(),
+                matches);
         reconcile();
     }
 

@@ -57,7 +57,7 @@ final class DeployCluster implements AutoCloseable {
                 "banyan.labels.role=web",
                 "banyan.bulk.keep=1s",
                 "banyan.receive.hook=[\"/bin/sh\", \"%s\", \"%s\"]".formatted(root.resolve("hook.sh"), member),
-                "banyan.receive.health-check=[\"/bin/sh\", \"-c\", \"[ ! -e $BANYAN_PATH/check ] || . $BANYAN_PATH/check\"]");
+                "banyan.receive.health-check=[\"/bin/sh\", \"-c\", \"[ ! -e \\\"$BANYAN_PATH/check\\\" ] || . $BANYAN_PATH/check\"]");
         return nodes.member(
                 member, "main", Stream.concat(usual, Stream.of(overrides)).toArray(String[]::new));
     }

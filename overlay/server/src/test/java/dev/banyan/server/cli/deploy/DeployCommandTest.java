@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -202,11 +205,15 @@ class DeployCommandTest {
         cluster.deploy(next).succeeds();
         assertThat(cluster.run("rollback", "sent", "--to", "web-1").out()).contains("follows a deployment");
         cluster.run("deployments", "remove", "sent").succeeds();
-        await().until(() -> WEB.stream()
-                .noneMatch(member -> Files.exists(cluster.received(member, "sent.versions/banyan-deployment"))));
+        await().until(() -> cluster.run("send", next.toString(), "--where", "role=web", "--dry-run")
+                        .exitCode()
+                == 0);
         assertRunning("sent", "2");
         cluster.run("rollback", "sent", "--where", "role=web");
         assertRunning("sent", "1");
+
+        cluster.run("deployments", "remove", "sent", "--delete-files").succeeds();
+        await().until(() -> WEB.stream().noneMatch(member -> Files.exists(cluster.received(member, "sent.versions"))));
     }
 
     @Test
@@ -251,6 +258,68 @@ class DeployCommandTest {
         await().until(() -> !Files.exists(cluster.received("web-1", "site.versions")));
         assertThat(cluster.received("web-1", "site.shared/web/uploads/photo")).exists();
         assertThat(mount.resolve("film")).exists();
+    }
+
+    @Test
+    void dataThatIsWrittenWhileAPathIsNotSharedIsCarriedOver() throws IOException {
+        cluster.deploy(cluster.build("blog", "1", "web/index", "index", "web/data/sample", "sample"))
+                .succeeds();
+        Path database = Files.writeString(cluster.received("web-1", "blog/web/data/db"), "monday");
+        Files.setLastModifiedTime(database, FileTime.from(Instant.now().minusSeconds(60)));
+        cluster.deploy(cluster.build("blog", "2", "hook", "exit 1"), "--shared", "web/data", "--canary", "1")
+                .fails("rolled back");
+        Files.writeString(database, "tuesday");
+        Files.writeString(database.resolveSibling("upload"), "upload");
+        Files.delete(cluster.received("web-1", "blog.shared/web/data/sample"));
+
+        cluster.deploy(cluster.build("blog", "3", "web/index", "index"), "--shared", "web/data")
+                .succeeds();
+
+        assertThat(database).hasContent("tuesday");
+        assertThat(database.resolveSibling("upload")).hasContent("upload");
+        assertThat(database.resolveSibling("sample")).doesNotExist();
+        assertThat(cluster.received("web-1", "blog.shared/.replaced/web/data/db")
+                        .toFile()
+                        .listFiles())
+                .singleElement()
+                .satisfies(saved -> assertThat(saved).hasContent("monday"));
+
+        cluster.deploy(cluster.build("blog", "4"), "--shared", "web").succeeds();
+
+        assertThat(cluster.received("web-1", "blog/web/index")).hasContent("index");
+        assertThat(database).hasContent("tuesday");
+    }
+
+    @Test
+    void aSentDirectoryIsNotUsedAsSharedStorage() throws IOException {
+        cluster.run(
+                        "send",
+                        cluster.build("planted.shared", "1", ".env", "foreign").toString(),
+                        "--to",
+                        "web-2")
+                .succeeds();
+
+        cluster.deploy(cluster.build("planted", "1", ".env", "signed"), "--shared", ".env")
+                .fails("it is a directory that was sent");
+
+        assertThat(cluster.received("web-2", "planted")).doesNotExist();
+    }
+
+    @Test
+    void aSendThatStartedBeforeTheFirstDeploymentDoesNotReplaceIt() throws IOException {
+        Path slow = cluster.build("raced", "sent");
+        byte[] data = new byte[3_000_000];
+        new Random(2).nextBytes(data);
+        Files.write(slow.resolve("data"), data);
+        CompletableFuture<Run> send = CompletableFuture.supplyAsync(
+                () -> cluster.nodes.at("ci", "send", slow.toString(), "--to", "web-1", "--limit", "4mbit"));
+        await().until(() -> first.transfers().stream()
+                .anyMatch(transfer -> transfer.fileName().equals("raced")));
+
+        cluster.deploy(cluster.build("raced", "deployed")).succeeds();
+
+        assertThat(send).succeedsWithin(SOON);
+        assertRunning("raced", "deployed");
     }
 
     @Test

@@ -1,0 +1,50 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A member's position in the history of a name. If an author is revoked or no longer listed, its generations vanish and an earlier one becomes the head. The
+ * member must not return to that one.
+ *
+ * @param generation the ID of the generation that the member has last activated or been removed by; empty if there is none
+ * @param earlier the IDs of the generations that preceded it
+ */
+public record Lineage(String generation, List<String> earlier) {
+    /** The member has not acted on any generation. */
+    public static final Lineage NONE = new Lineage("", List.of());
+
+    public Lineage {
+        earlier = List.copyOf(earlier);
+    }
+
+    /** Whether the ledger has fallen back to an earlier generation. */
+    boolean isAheadOf(Ledger ledger) {
+        return ledger.find(generation).isEmpty()
+                && ledger.head().filter(head -> earlier.contains(head.id())).isPresent();
+    }
+
+    /**
+     * Moves to a generation; does nothing if the ledger lacks it.
+     *
+     * @param heads the last generation in each author's own ledger, which may be older than the merged history
+     */
+    Lineage at(String id, Ledger ledger, List<Generation> heads) {
+        return ledger.find(id)
+                .map(own -> new Lineage(
+                        id,
+                        Stream.concat(ledger.generations().stream(), heads.stream())
+                                .filter(one ->
+                                        one.intent().number() <= own.intent().number()
+                                                && !one.id().equals(id))
+                                .map(Generation::id)
+                                .distinct()
+                                .toList()))
+                .orElse(this);
+    }
+
+    /** Whether the member has acted on some generation, but not yet on this one. */
+    boolean precedes(Intent intent) {
+        return !generation.isEmpty() && !generation.equals(intent.id());
+    }
+}
