@@ -11,7 +11,7 @@ import java.util.List;
  * @param lacking the targets that would download the version; a delta may be smaller than its size
  * @param offline known targets that do not respond, and would catch up later
  * @param refusing members that match the selector but do not follow this node
- * @param notes warnings about the content
+ * @param notes warnings about the content and the targets
  */
 public record DeploymentPlan(
         String name,

@@ -13,7 +13,7 @@ import java.util.List;
  * @param unnamedOffline further offline targets, whose names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
- * @param notes warnings about the content; only in the result of {@link Deployments#deploy}
+ * @param notes warnings about the content and the targets; only in the result of {@link Deployments#deploy}
  */
 public record DeploymentStatus(
         String name,
@@ -54,7 +54,7 @@ public record DeploymentStatus(
         DRIFTED,
         /** The member matches the selector, but its settings do not let it follow. */
         REFUSED,
-        /** A first deployment failed before the member's wave. */
+        /** A first deployment failed, and the member runs what it ran before. */
         UNCHANGED,
         /** The member does not respond. It catches up when it returns. */
         OFFLINE

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
@@ -49,7 +48,7 @@ final class DeployMessages {
                             .text(probe.author())
                             .text(probe.selector())
                             .flag(probe.verify())),
-            in -> in.list(PROBES_MAX, one -> new Probe(one.text(), one.text(), selector(one), one.flag())));
+            in -> in.list(PROBES_MAX, one -> new Probe(one.text(), one.text(), LedgerCodec.selector(one), one.flag())));
 
     static final TopicCodec<List<Report>> REPORTS = codec(
             (out, reports) -> out.list(reports, DeployMessages::write),
@@ -124,11 +123,6 @@ final class DeployMessages {
 
     private static String shortText(FieldReader in) {
         return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
-    }
-
-    private static String selector(FieldReader in) {
-        String text = in.text();
-        return text.isEmpty() ? text : Selector.parse(text).toString();
     }
 
     private static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {

@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,8 @@ final class FollowerRunner implements Follower.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRunner.class);
 
     /** The state that other threads read. */
-    private record Published(Report report, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking) {}
+    private record Published(
+            Report report, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking, boolean isTarget) {}
 
     private final DeployContext context;
     private final RootRequests root;
@@ -58,8 +60,10 @@ final class FollowerRunner implements Follower.Actions {
 
     private DeploymentFile stored;
     private List<Content> deployed = List.of();
+
     private long wakeNanos = TreeProtocol.NEVER;
-    private volatile Published published = new Published(Report.of(Report.State.BEHIND, ""), Map.of(), List.of());
+    private volatile Published published =
+            new Published(Report.of(Report.State.BEHIND, ""), Map.of(), List.of(), false);
 
     FollowerRunner(DeployContext context, RootRequests root, String name, DeployedName versions) throws IOException {
         this.context = context;
@@ -93,13 +97,23 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     /** Applies the records and labels as they are now. */
-    void update(Ledger followed, List<Generation> heads, boolean isTarget) {
+    void update(Ledger followed, List<Generation> heads, Predicate<String> matches) {
         // A deployer retains its versions for the others, even if it is no target.
-        deployed = context.trusted(name).live().stream()
-                .flatMap(head -> Stream.concat(Stream.of(head.intent().desired()), head.intent().stable().stream()))
-                .toList();
-        follower.update(followed, heads, isTarget);
+        Ledger trusted = context.trusted(name);
+        deployed = trusted.retained();
+        follower.update(followed, heads, matches);
+        // Copies that were only stored, such as a deployer's, are of no use after a removal.
+        boolean wasOnlyStored = stored.isInUse() && stored.installed().isEmpty();
         reconcile();
+        if (wasOnlyStored
+                && trusted.head().filter(head -> head.intent().removes()).isPresent()) {
+            delete(false);
+        }
+    }
+
+    /** Any thread. */
+    boolean isTarget() {
+        return published.isTarget();
     }
 
     /** Checks the link and the presence of the versions. */
@@ -182,7 +196,7 @@ final class FollowerRunner implements Follower.Actions {
         store(stored.installed());
         Map<Content, SupplyPlan.Demand> demands = new HashMap<>();
         follower.pinned().forEach(content -> demands.put(content, follower.demand(nowNanos, content.version())));
-        published = new Published(follower.report(nowNanos), demands, follower.lacking());
+        published = new Published(follower.report(nowNanos), demands, follower.lacking(), follower.isTarget());
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
             context.thread().later(nextNanos - nowNanos, () -> {
@@ -342,13 +356,20 @@ final class FollowerRunner implements Follower.Actions {
     @Override
     public void forget(boolean deleteFiles) {
         LOG.info("the deployment of {} has been removed{}", name, deleteFiles ? "; deleting its versions" : "");
+        if (deleteFiles) {
+            delete(true);
+        }
+        store(Optional.empty());
+    }
+
+    /** @param evenIfCurrent false to delete only copies that were stored but never activated, such as a deployer's */
+    private void delete(boolean evenIfCurrent) {
         try {
-            if (deleteFiles && conflict.isEmpty()) {
-                versions.delete();
+            if (conflict.isEmpty()) {
+                versions.delete(evenIfCurrent);
             }
         } catch (IOException e) {
             LOG.warn("cannot delete {}: {}; delete it manually", versions.path(), e.toString());
         }
-        store(Optional.empty());
     }
 }

@@ -101,16 +101,13 @@ final class Followers {
             FollowerRunner runner = runners.get(name);
             if (runner == null || !runner.path().equals(versions.path())) {
                 if (runner != null) {
-                    runner.update(Ledger.EMPTY, List.of(), false);
+                    runner.update(Ledger.EMPTY, List.of(), selector -> false);
                 }
                 runner = new FollowerRunner(context, root, name, versions);
                 runners.put(name, runner);
             }
             Ledger followed = followed(name);
-            runner.update(
-                    followed,
-                    context.records().heads(context.host().group(), name),
-                    followed.head().filter(this::isTarget).isPresent());
+            runner.update(followed, context.records().heads(context.host().group(), name), this::matches);
         } catch (IOException | InvalidPathException e) {
             LOG.warn(
                     "cannot follow the deployment of {}: {}; retrying in {}",
@@ -135,10 +132,14 @@ final class Followers {
         return context.records().followed(context.host().group(), name);
     }
 
-    private boolean isTarget(Generation head) {
+    private boolean matches(String selector) {
         return context.storage().directory().isPresent()
-                && DeployContext.matches(
-                        head.intent().selector(), context.host().labels());
+                && DeployContext.matches(selector, context.host().labels());
+    }
+
+    private boolean isTarget(String name, Generation head) {
+        FollowerRunner runner = runners.get(name);
+        return matches(head.selector()) || (head.reverts() && runner != null && runner.isTarget());
     }
 
     private boolean follows(Path directory, String name) {
@@ -152,12 +153,16 @@ final class Followers {
     /** Whether this member follows a deployment of the name. */
     private boolean follows(String name) {
         return !context.settings().from().isEmpty()
-                && followed(name).live().filter(this::isTarget).isPresent();
+                && followed(name).live().filter(head -> isTarget(name, head)).isPresent();
     }
 
     Report report(DeployMessages.Probe probe) {
         boolean isForAll = probe.selector().isEmpty();
-        if (!DeployContext.matches(probe.selector(), context.host().labels())) {
+        if (!DeployContext.matches(probe.selector(), context.host().labels())
+                && followed(probe.name())
+                        .live()
+                        .filter(head -> head.selector().equals(probe.selector()) && isTarget(probe.name(), head))
+                        .isEmpty()) {
             return Report.of(Report.State.OTHER, "");
         }
         if (context.storage().directory().isEmpty()) {
@@ -211,7 +216,7 @@ final class Followers {
         new TreeMap<>(runners)
                 .forEach((name, runner) -> followed(name)
                         .live()
-                        .filter(this::isTarget)
+                        .filter(head -> isTarget(name, head))
                         .ifPresent(head -> {
                             Report report = runner.report();
                             boolean awaitsWave = report.state() == Report.State.STAGED

@@ -118,6 +118,7 @@ final class LedgerCodec {
                 .text(intent.selector());
         write(out, intent.desired());
         return out.list(intent.stable().stream().toList(), LedgerCodec::write)
+                .text(intent.stableSelector())
                 .number(strategy.canary())
                 .number(strategy.batch())
                 .flag(strategy.percent())
@@ -140,9 +141,10 @@ final class LedgerCodec {
                 node(in),
                 in.number(),
                 in.text(),
-                in.text(),
+                selector(in),
                 content(in),
                 in.list(1, LedgerCodec::content).stream().findFirst(),
+                selector(in),
                 new Strategy(
                         count(in),
                         count(in),
@@ -155,10 +157,15 @@ final class LedgerCodec {
         if (!ID.matcher(intent.id()).matches()) {
             throw new IllegalArgumentException("the ID of a generation is malformed");
         }
-        if (!intent.selector().isEmpty()) {
-            DeployOptions.defaults().withSelector(Selector.parse(intent.selector()));
-        }
         return intent;
+    }
+
+    static String selector(FieldReader in) {
+        String text = in.text();
+        if (!text.isEmpty()) {
+            DeployOptions.defaults().withSelector(Selector.parse(text));
+        }
+        return text;
     }
 
     static void write(FieldWriter out, Content content) {

@@ -61,8 +61,7 @@ final class MemberSurveys {
 
     /** The probe for the members' states in a generation. */
     static DeployMessages.Probe probe(String name, Generation head, boolean verify) {
-        return new DeployMessages.Probe(
-                name, head.progress().turn().driver(), head.intent().selector(), verify);
+        return new DeployMessages.Probe(name, head.progress().turn().driver(), head.selector(), verify);
     }
 
     CompletableFuture<Survey> ask(DeployMessages.Probe probe) {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Executes the commands that change a ledger, after checking that the members would follow them. Thread-safe; no method blocks. */
 final class OperatorCommands {
@@ -89,6 +90,7 @@ final class OperatorCommands {
                     directory,
                     name,
                     context.host().self());
+            List<String> notes = notes(name, source, survey);
             return execute(
                             name,
                             selector(options),
@@ -98,7 +100,7 @@ final class OperatorCommands {
                                     selector(options),
                                     strategy(options),
                                     options.supersede()))
-                    .thenApply(generation -> new Started(generation.id(), source.notes()));
+                    .thenApply(generation -> new Started(generation.id(), notes));
         });
     }
 
@@ -124,8 +126,13 @@ final class OperatorCommands {
                                     .toList(),
                             offline,
                             survey.in(Report.State.REFUSED),
-                            source.notes()));
+                            notes(name, source, survey)));
         });
+    }
+
+    private List<String> notes(String name, DeploySource source, Survey survey) {
+        return Stream.concat(source.notes().stream(), commands(name, survey).droppedTargets().stream())
+                .toList();
     }
 
     /** Checks a deployment before its content is read, which may take long. */
@@ -176,12 +183,7 @@ final class OperatorCommands {
     /** Executes a command on the current generation. */
     CompletableFuture<Generation> execute(String name, Function<Commands, Generation> command) {
         return execute(
-                name,
-                context.displayed(name)
-                        .head()
-                        .map(head -> head.intent().selector())
-                        .orElse(""),
-                commands -> {
+                name, context.displayed(name).head().map(Generation::selector).orElse(""), commands -> {
                     commands.requireAuthorised();
                     return command.apply(commands);
                 });
@@ -207,7 +209,7 @@ final class OperatorCommands {
                         name,
                         context.displayed(name)
                                 .head()
-                                .map(head -> head.intent().selector())
+                                .map(Generation::lastStableSelector)
                                 .orElse(""))
                 .thenCompose(survey -> {
                     Commands commands = commands(name, survey);
@@ -225,7 +227,10 @@ final class OperatorCommands {
                                             + VersionId.abbreviate(target.version()) + " of " + name
                                             + "; deploy it again");
                                 }
-                                return execute(name, current -> current.rollback(stamp, version));
+                                return execute(
+                                        name,
+                                        commands.ledger().head().orElseThrow().lastStableSelector(),
+                                        current -> current.rollback(stamp, version));
                             });
                 });
     }

@@ -101,7 +101,7 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                 state,
                 intent.desired().version(),
                 generation.lastStable().map(Content::version).orElse(""),
-                intent.selector(),
+                generation.selector(),
                 intent.author(),
                 Instant.ofEpochMilli(intent.createdMillis()),
                 intent.message());

@@ -53,6 +53,12 @@ public final class DeploySource implements Closeable {
     public static DeploySource open(Path path, DirectoryOptions options, List<String> shared, FileChannel manifest)
             throws IOException {
         if (Files.isDirectory(path)) {
+            try {
+                SharedPaths.requireParents(path, shared);
+            } catch (StoreException e) {
+                manifest.close();
+                throw e;
+            }
             return new DeploySource(
                     SentDirectory.open(
                             path,

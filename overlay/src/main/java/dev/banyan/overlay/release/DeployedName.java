@@ -95,15 +95,16 @@ public final class DeployedName {
     public Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
         VersionId id = idOf(content);
         versions.requireName();
-        if (!content.shared().isEmpty()) {
-            new SharedStorage(path(), opener).requireOwn();
-        }
+
         versions.identify(id.manifest());
         if (verify) {
             verify(id);
         }
         Optional<StoredVersion> best = versions.best(id);
         Optional<StoredVersion> current = versions.current();
+        for (String shared : content.shared()) {
+            new SharedStorage(path(), opener).require(shared, current);
+        }
         Optional<Content> sent = Optional.empty();
         if (current.isPresent()
                 && (!hasHook
@@ -192,8 +193,10 @@ public final class DeployedName {
         return Optional.of(new SentDirectory(content, header, List.of(), Optional.empty()));
     }
 
-    /** Deletes the name and its versions, but not the shared paths. */
-    public void delete() throws IOException {
-        versions.deleteAll();
+    /** Deletes the name and its versions, but not the shared paths. Does nothing if a version is current, unless {@code evenIfCurrent} is set. */
+    public void delete(boolean evenIfCurrent) throws IOException {
+        if (evenIfCurrent || versions.current().isEmpty()) {
+            versions.deleteAll();
+        }
     }
 }

@@ -49,9 +49,29 @@ record SharedPaths(Path holder) {
     /** Whether the links are those of these paths. */
     boolean areLinked(List<String> paths) throws IOException {
         return linked().equals(paths)
-                && paths.stream()
-                        .allMatch(path ->
-                                Files.isSymbolicLink(Versions.filesIn(holder).resolve(path)));
+                && paths.stream().allMatch(path -> {
+                    Path link = Versions.filesIn(holder).resolve(path);
+                    return Files.isSymbolicLink(link) && (Files.exists(link) || !SharedStorage.isDirectory(path));
+                });
+    }
+
+    /** Fails if a link or a file below the root of a version is where a shared path needs a directory. */
+    static void requireParents(Path files, List<String> paths) throws StoreException {
+        for (String path : paths) {
+            for (Path parent = Path.of(path).getParent(); parent != null; parent = parent.getParent()) {
+                if (Files.exists(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)
+                        && !Files.isDirectory(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)) {
+                    throw notDirectory(Path.of(path), parent);
+                }
+            }
+        }
+    }
+
+    private static StoreException notDirectory(Path shared, Path parent) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "cannot share " + shared + ": " + parent
+                        + " is a link or a file in this version; share that path instead");
     }
 
     /**
@@ -67,6 +87,8 @@ record SharedPaths(Path holder) {
                 unlink(Path.of(path), storage);
             }
         }
+        // Before the list is written, because a path in it must be unlinked before the version can run without it.
+        requireParents(Versions.filesIn(holder), paths);
         if (!before.equals(paths)) {
             JsonFile.write(holder.resolve(LIST), paths);
         }
@@ -142,10 +164,7 @@ record SharedPaths(Path holder) {
             if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
                 whileWritable(parent, () -> VersionLayout.openToAll(Files.createDirectory(parent)));
             } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
-                throw new StoreException(
-                        StoreException.Kind.NAME_REFUSED,
-                        "cannot share " + relative + ": " + relative.subpath(0, count)
-                                + " is a link or a file in this version; share that path instead");
+                throw notDirectory(relative, relative.subpath(0, count));
             }
         }
         return root.resolve(relative);

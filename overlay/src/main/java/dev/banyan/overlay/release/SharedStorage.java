@@ -45,8 +45,19 @@ final class SharedStorage {
         return root;
     }
 
-    /** Fails if a sender, who need not be a deployer, has supplied the storage. */
-    void requireOwn() throws IOException {
+    /** Fails if a path cannot be shared without losing data or using that of a sender, who need not be a deployer. */
+    void require(String path, Optional<StoredVersion> running) throws IOException {
+        Path files = running.map(StoredVersion::files).orElse(null);
+        if (files != null
+                && !Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)
+                && Files.exists(files.resolve(path))
+                && !isPlain(files, Path.of(path))) {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED,
+                    "cannot share " + path + ": the running version links it to "
+                            + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
+                            + " as a link to that, or as a copy");
+        }
         if (StoredName.isReceivedDirectory(root)) {
             throw new StoreException(
                     StoreException.Kind.NAME_REFUSED,
@@ -63,7 +74,7 @@ final class SharedStorage {
      * @param files the root of the version to be activated
      */
     void prepare(String path, Optional<StoredVersion> running, Path files) throws IOException {
-        requireOwn();
+        require(path, running);
         Path relative = Path.of(path);
         Path shared = root.resolve(relative);
         StoredVersion inUse =
@@ -82,9 +93,15 @@ final class SharedStorage {
         }
         if (inUse != null || isPlain(files, relative)) {
             publish((inUse == null ? files : inUse.files()).resolve(relative), shared);
-        } else if (path.endsWith("/") || !String.valueOf(relative.getFileName()).contains(".")) {
+        } else if (isDirectory(path)) {
             VersionLayout.openToAll(Files.createDirectory(shared));
         }
+    }
+
+    /** Whether a path that nobody supplies is created as a directory. */
+    static boolean isDirectory(String path) {
+        return path.endsWith("/")
+                || !String.valueOf(Path.of(path).getFileName()).contains(".");
     }
 
     /** Whether a path exists and involves no link, which could lead out of the version. */

@@ -69,7 +69,7 @@ record VersionMetadata(
                 content,
                 "",
                 header.kind().sentMillis(),
-                header.isForAll());
+                header.isForAll() && !header.kind().isRequestedCopy());
     }
 
     static VersionMetadata read(Path file) throws IOException {
@@ -123,6 +123,6 @@ record VersionMetadata(
                 content,
                 beforeContent,
                 millis,
-                forAll);
+                false);
     }
 }

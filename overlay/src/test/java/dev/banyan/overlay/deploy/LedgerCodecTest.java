@@ -36,12 +36,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LedgerCodecTest {
     /** A record as format 1 stores it. Later versions must decode these bytes. */
     private static final String STORED = """
-            AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAGneJxdUkuKFEEQrWmnnQEXCrNy1xcYyH9GLMRZqIMgrQgKrjQzI8IuLadkPuoRBryI
-            R/AWnsGFIJ7CrOlq7amAJB4vXmS+yMymaXY/pPakqfls1X+seadZx5DvqOuhK3fzwcNnT56+qmgvX7QdHVZy5+uPX6uhaf6o/bIY
-            VPunfcf3PnOu+MhmKSagR8cSHBoDjCm6nLJSopxhKajJp1KCZGarkwXDoMgZCyA87KEtCtpadAiGSKdQe4SiTxoImdE7i1ahK2AL
-            cfHiInsbPLLzIeb1UDd+N1vj7Xb927MRHykTFSVHKRWvnViVubCPAAliopiheq0TxECKIgepapeDllyceMYrk2Bsde81l5ALQpLE
-            VqWskatfitoNMxA4IfIQvWC17TFbDCigIkxNbpsd4u4Ibn3fMAeX6/znzUjMNhUz6Z39f7FNaW9Yz18sl4+XxxP1lXw2IefDw/58
-            9/rTy/un366xg/KgPfRS7yyHIFIgiAXa2qCWQ4aQTbQi1klhjdNDRzyv/2b4Vv+M3D5f8WLV9+8XktqOadTtn/SL85Q7/gvGYn9e
+            AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAG0eJxdUs1qFEEQnqxZE/CgmJO3fQAD/d9Vh2AOMSLIKoKCJ+2fquzomJHNqnkEwRfx
+            EXwLn8GDID6F3dlZ3UxBUx9ffTXzVXU3TbP7PrTnTckXi/5DyTvNOmq+I66HLNzNk4fPnjx9VdBe/Nh2+bCQO19//FrUpulpezmr
+            qv1l39HRZ4oFH+vISTm0aIidQaWAMHgTQxSChVHECWW2ISXHkUjLoEERiGyUBmCq35AaGXUpGgSVswyu9HD2NkjISITWaNQCTQKd
+            MiXLxpPVziIZ63xcD3Xjd7M13m7Xn10M+FgoL3IwOYRkpWEtIiWyHiCAD9lHKF7LBN5lkT05LmoTneSYDFvCK5OgdHFvJSUXE0Lg
+            QFqEKJGK3+ylqTNkMJyzBW8Zi22LUaNDBuFhbLLG3c0m769aWh6d9V3eGqHGvQHc+r5hDr6s8583AzHZVNSod/L/HjelvXqev5jP
+            H88fjdRX8smInNbr/vn29aeXD5bfrrFVedAeWi6bjM4xJ3CsYdt/KbsILiqvmbXhRBLHPx3wtOygPrZ/Rm6vFjRb9P27GYe2ozzo
+            9s/72SrEjv4CMN+GYA==
             """;
 
     private static final Strategy STRATEGY = new Strategy(
@@ -74,6 +75,7 @@ class LedgerCodecTest {
                 "role=web",
                 content,
                 Optional.of(content("v" + (number - 1))),
+                "role=web,tier=gold",
                 STRATEGY);
         Waves waves = new Waves(
                 2,

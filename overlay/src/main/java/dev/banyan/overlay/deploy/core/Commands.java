@@ -95,6 +95,17 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 && head.progress().waves().count() > 0));
     }
 
+    /** The warning that the selector no longer matches some targets; empty if it matches all. */
+    public Optional<String> droppedTargets() {
+        Targets before = ledger.live().map(head -> head.progress().targets()).orElse(Targets.NONE);
+        List<String> dropped = survey.in(Report.State.OTHER).stream()
+                .filter(member -> before.missed().containsKey(member))
+                .toList();
+        return dropped.isEmpty()
+                ? Optional.empty()
+                : Optional.of("no longer selected, and keeping the version that is running there: " + listed(dropped));
+    }
+
     /** Starts a rollout, which this node drives. */
     public Generation deploy(Stamp stamp, Content content, String selector, Strategy strategy, boolean supersede) {
         requireDeployable(selector, strategy, supersede);
@@ -114,8 +125,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Generation head = live();
         Content target = digits.map(this::stableVersion).orElseGet(() -> previous(head));
         Intent undone = head.intent();
-        Intent intent =
-                intent(stamp, Intent.Kind.ROLLBACK, undone.selector(), target, predecessor(target), undone.strategy());
+        Intent intent = intent(
+                stamp, Intent.Kind.ROLLBACK, head.lastStableSelector(), target, predecessor(target), undone.strategy());
         return start(intent, Progress.Phase.COMPLETE, head.progress().waves().limit());
     }
 
@@ -161,13 +172,18 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
-        Intent last = (deleteFiles
+        Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)
                         : ledger.live())
-                .orElseGet(this::live)
-                .intent();
+                .orElseGet(this::live);
         Intent.Kind kind = deleteFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE;
-        Intent intent = intent(stamp, kind, last.selector(), last.desired(), Optional.empty(), last.strategy());
+        Intent intent = intent(
+                stamp,
+                kind,
+                last.selector(),
+                last.intent().desired(),
+                Optional.empty(),
+                last.intent().strategy());
         return new Generation(intent, initial(Progress.Phase.COMPLETE, 0, Targets.NONE));
     }
 
@@ -246,6 +262,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 selector,
                 desired,
                 stable,
+                ledger.head()
+                        .filter(head -> stable.isPresent())
+                        .map(Generation::lastStableSelector)
+                        .orElse(selector),
                 strategy);
     }
 

@@ -11,6 +11,9 @@ final class Copy {
     /** Failed downloads after which the member reports a failure. It continues to try. */
     private static final int ERRORS_MAX = 3;
 
+    /** Unanswered requests after which a rollback uses a modified copy. */
+    private static final int REQUESTS_MAX = 3;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The time without a sender after which a rollout gives up on the member. */
@@ -26,6 +29,8 @@ final class Copy {
     boolean verifying;
     boolean receiving;
     long nextRequestNanos;
+
+    int requests;
 
     private final List<String> failedHolders = new ArrayList<>();
     private long waitingSinceNanos;
@@ -64,6 +69,11 @@ final class Copy {
 
     boolean mayDownload(long nowNanos) {
         return !receiving && nowNanos >= retryNanos;
+    }
+
+    /** Whether a download is likely to succeed soon. */
+    boolean isExpected() {
+        return receiving || (requests <= REQUESTS_MAX && !hasFailed());
     }
 
     boolean hasFailed() {

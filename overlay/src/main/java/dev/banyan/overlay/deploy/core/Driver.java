@@ -180,6 +180,14 @@ public final class Driver {
                 .toList();
         unfinished.values().removeIf(report -> report.state().hasPassed());
         if (unfinished.isEmpty()) {
+            // The canaries may have been all targets.
+            if (!passed.isEmpty()
+                    && waveNumber > 0
+                    && strategy.manual()
+                    && !progress.waves().promoted()) {
+                return Optional.of(
+                        progress.step(Progress.Phase.HELD, progress.waves().closed(), targets, failures));
+            }
             return Optional.of(
                     passed.isEmpty()
                             ? stop(head, targets, failures)

@@ -5,6 +5,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,7 @@ public final class Follower {
     private Ledger ledger = Ledger.EMPTY;
     private List<Generation> heads = List.of();
     private Lineage lineage;
+    private Predicate<String> matches = selector -> false;
     private boolean isTarget;
     private Optional<Installed> installed;
     private @Nullable Goal goal;
@@ -107,13 +109,33 @@ public final class Follower {
      *
      * @param next their merged ledger
      * @param authorHeads the last generation of each author
-     * @param matches whether the member matches the selector of the merged ledger's head
+     * @param selects whether a selector matches the member
      */
-    public void update(Ledger next, List<Generation> authorHeads, boolean matches) {
+    public void update(Ledger next, List<Generation> authorHeads, Predicate<String> selects) {
         ledger = next;
         heads = authorHeads;
-        isTarget = matches;
+        matches = selects;
+        isTarget = ledger.head()
+                .filter(head -> matches.test(head.selector()) || isUndoing(head))
+                .isPresent();
         lineage = lineage.at(lineage.generation(), ledger, heads);
+    }
+
+    /** Whether the member has to return from a rollout that selected it, although the restored selector does not. */
+    private boolean isUndoing(Generation head) {
+        return head.reverts()
+                && installed
+                        .filter(last -> ledger.generations().stream()
+                                .anyMatch(one -> one.phase() != Progress.Phase.COMPLETE
+                                        && (last.generation().equals(one.id())
+                                                || last.generation().equals(head.id()))
+                                        && matches.test(one.intent().selector())))
+                        .isPresent();
+    }
+
+    /** Whether the current generation applies to the member. */
+    public boolean isTarget() {
+        return isTarget;
     }
 
     /** The member's position, to be stored after each {@link #reconcile}. */
@@ -192,7 +214,7 @@ public final class Follower {
     public long reconcile(long nowNanos) {
         Goal next = ledger.live()
                 .filter(head -> isTarget && !lineage.isAheadOf(ledger))
-                .map(head -> Goal.of(ledger, head, self, installed))
+                .map(head -> Goal.of(ledger, head, self, installed, matches.test(head.lastStableSelector())))
                 .orElse(null);
         if (next == null) {
             stopFollowing();
@@ -343,17 +365,14 @@ public final class Follower {
 
     /** The versions that must not be pruned. */
     public List<Content> pinned() {
-        return ledger.live().stream()
+        Stream<Content> own = ledger.live().stream()
                 .flatMap(head -> Stream.of(
-                        Optional.of(head.intent().desired()),
-                        head.intent().stable(),
                         installed.map(Installed::content),
                         installed
                                 .flatMap(Installed::sent)
                                 .filter(sent -> head.lastStable().isEmpty())))
-                .flatMap(Optional::stream)
-                .distinct()
-                .toList();
+                .flatMap(Optional::stream);
+        return Stream.concat(ledger.retained().stream(), own).distinct().toList();
     }
 
     /** The versions that the member accepts from any holder. */

@@ -61,9 +61,12 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
             return report(
                     Report.State.DRIFTED, found.detail().isEmpty() ? "the version has been deleted" : found.detail());
         }
+        boolean isSent = ledger.head()
+                .filter(head -> head.phase().isFinal() && head.lastStable().isEmpty())
+                .isPresent();
         return found.isCurrent()
-                ? report(Report.State.CURRENT, "")
-                : report(Report.State.DRIFTED, "the link has been changed or deleted");
+                ? report(isSent ? Report.State.UNCHANGED : Report.State.CURRENT, "")
+                : report(Report.State.DRIFTED, "a link or a shared directory has been changed or deleted");
     }
 
     private Report downloading(Copy copy) {
@@ -74,7 +77,11 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
             return report(Report.State.FETCHING, "");
         }
         boolean isStalled = copy.isStalled(nowNanos);
-        return report(Report.State.WAITING, isStalled ? "no member that has the version is online" : "")
+        return report(
+                        Report.State.WAITING,
+                        isStalled
+                                ? "no member that responds has an intact copy; start one that has, or deploy the version again"
+                                : "")
                 .with(Report.Flag.STALLED, isStalled);
     }
 

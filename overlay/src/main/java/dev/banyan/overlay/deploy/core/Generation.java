@@ -33,6 +33,16 @@ public record Generation(Intent intent, Progress progress) {
         return phase() == Progress.Phase.COMPLETE ? Optional.of(intent.desired()) : intent.stable();
     }
 
+    /** The selector that applies now. An abort restores that of the stable version. */
+    public String selector() {
+        return phase() == Progress.Phase.ABORTED ? intent.stableSelector() : intent.selector();
+    }
+
+    /** The selector of {@link #lastStable}. */
+    public String lastStableSelector() {
+        return phase() == Progress.Phase.COMPLETE ? intent.selector() : intent.stableSelector();
+    }
+
     /** Whether members return to an earlier version. */
     public boolean reverts() {
         return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;

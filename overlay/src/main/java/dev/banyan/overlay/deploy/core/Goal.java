@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  */
 record Goal(Generation head, Optional<Content> target, Optional<Content> run, boolean admitted, String token) {
-    static Goal of(Ledger ledger, Generation head, String self, Optional<Installed> installed) {
+    /** @param matchesStable whether the selector of the stable version matches the member too */
+    static Goal of(Ledger ledger, Generation head, String self, Optional<Installed> installed, boolean matchesStable) {
 
         if (head.phase().isFinal()) {
             Optional<Content> target = head.lastStable().or(() -> installed.flatMap(Installed::sent));
@@ -25,7 +26,7 @@ record Goal(Generation head, Optional<Content> target, Optional<Content> run, bo
                 : installed
                         .filter(last -> stays(ledger, head, last))
                         .map(Installed::content)
-                        .or(head::lastStable)
+                        .or(() -> head.lastStable().filter(stable -> matchesStable))
                         .or(() -> installed.flatMap(Installed::sent));
         return new Goal(head, desired, run, admitted, head.token());
     }
@@ -41,9 +42,11 @@ record Goal(Generation head, Optional<Content> target, Optional<Content> run, bo
                 .isPresent();
     }
 
-    /** Whether a modified copy of the target is replaced. A rollback uses it, because an intact one may no longer exist. */
-    boolean replacesModified() {
-        return head.progress().repairs() || !head.reverts();
+    /** Whether a modified copy of the target is replaced. An abort must be fast, and a rollback gives up soon, because an intact copy may no longer exist. */
+    boolean replaces(Copy modified) {
+        return head.progress().repairs()
+                || !head.reverts()
+                || (head.intent().kind() == Intent.Kind.ROLLBACK && modified.isExpected());
     }
 
     /** Whether a stored copy of the target is read before it is used. An abort must be fast. */

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param createdMillis the author's wall clock, for display only
  * @param selector conditions on the labels of the targets; empty for all members
  * @param stable the version to which an abort or a rollback of this generation returns
+ * @param stableSelector the selector of that version; the same as {@code selector} if there is none
  */
 public record Intent(
         long number,
@@ -21,6 +22,7 @@ public record Intent(
         String selector,
         Content desired,
         Optional<Content> stable,
+        String stableSelector,
         Strategy strategy) {
     /** The highest generation number. */
     public static final int NUMBER_MAX = 1 << 30;

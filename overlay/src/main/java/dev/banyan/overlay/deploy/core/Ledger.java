@@ -63,4 +63,19 @@ public record Ledger(List<Generation> generations) {
     public Ledger with(Generation generation) {
         return merge(new Ledger(List.of(generation)));
     }
+
+    /** The versions that members retain: the desired and the stable one, and as many earlier stable ones as the rollout asks for. */
+    public List<Content> retained() {
+        return live().stream()
+                .flatMap(head -> Stream.of(
+                        Stream.of(head.intent().desired()),
+                        head.intent().stable().stream(),
+                        generations.stream()
+                                .flatMap(one -> one.lastStable().stream())
+                                .distinct()
+                                .limit(1L + head.intent().strategy().keepVersions())))
+                .flatMap(versions -> versions)
+                .distinct()
+                .toList();
+    }
 }

@@ -33,7 +33,7 @@ public record Report(State state, String token, String version, String detail, L
         /** The member was healthy, but its files or its link have been modified. */
         DRIFTED,
         FAILED,
-        /** A first deployment was aborted before the member's wave. */
+        /** A first deployment was aborted, and the member runs what it ran before. */
         UNCHANGED;
 
         /** Whether the member is a target. */

@@ -44,6 +44,7 @@ final class Staging {
             } else if (lacks(goal, content, installed) && !copy.receiving) {
                 if (nowNanos >= copy.nextRequestNanos) {
                     copy.nextRequestNanos = nowNanos + REQUEST_NANOS;
+                    copy.requests++;
                     actions.request(content, goal.head().id());
                 }
                 wakeNanos = Math.min(wakeNanos, copy.nextRequestNanos);
@@ -126,7 +127,7 @@ final class Staging {
                 && inspection(content)
                         .filter(found -> found.presence() == Inspection.Presence.MISSING
                                 || (found.presence() == Inspection.Presence.MODIFIED
-                                        && goal.replacesModified()
+                                        && goal.replaces(get(content).orElseThrow())
                                         && isTarget(goal, content)
                                         && !isConfirmed(goal, content, installed)))
                         .isPresent();

@@ -225,4 +225,22 @@ class DeploymentSimulationTest {
         world.connect();
         world.run(Duration.ofMinutes(5));
     }
+
+    @Test
+    void manualPromotionHoldsEvenIfAllTargetsAreCanaries() {
+        DeploymentSimulation world = deployed(8, 3);
+        SimulatedMember operator = world.members.get(0);
+        world.deploy(
+                operator,
+                "good-new",
+                new Strategy(
+                        2, 0, false, Duration.ZERO, true, false, strategy(0, 0).gate(), 1),
+                false);
+        world.run(Duration.ofMinutes(2));
+        assertThat(head(operator).phase()).isEqualTo(Progress.Phase.HELD);
+
+        world.heal();
+
+        assertThat(head(operator).phase()).isEqualTo(Progress.Phase.COMPLETE);
+    }
 }

@@ -16,7 +16,7 @@ class LedgerTest {
 
     private static Generation generation(long number, String id, Intent.Kind kind, Progress.Phase phase, int epoch) {
         return new Generation(
-                new Intent(number, id, kind, "ci", 0, "", "", CONTENT, Optional.empty(), STRATEGY),
+                new Intent(number, id, kind, "ci", 0, "", "", CONTENT, Optional.empty(), "", STRATEGY),
                 new Progress(
                         new Progress.Turn(epoch, "ci", 0), phase, 0, false, Waves.none(0), Targets.NONE, List.of()));
     }
@@ -60,5 +60,36 @@ class LedgerTest {
         assertWins(
                 generation(2, "a", Intent.Kind.DEPLOY, Progress.Phase.PAUSED, 2),
                 generation(2, "a", Intent.Kind.DEPLOY, Progress.Phase.RUNNING, 1));
+    }
+
+    @Test
+    void failedDeploymentsDoNotDisplaceEarlierStableVersions() {
+        Ledger ledger = Ledger.EMPTY;
+        List<String> versions = List.of("one", "two", "three", "bad", "worse");
+        for (int index = 0; index < versions.size(); index++) {
+            Intent intent = new Intent(
+                    index,
+                    "id" + index,
+                    Intent.Kind.DEPLOY,
+                    "ci",
+                    0,
+                    "",
+                    "",
+                    DeploymentSimulation.content(versions.get(index)),
+                    ledger.head().flatMap(Generation::lastStable),
+                    "",
+                    STRATEGY);
+            ledger = ledger.with(new Generation(
+                    intent,
+                    generation(
+                                    index,
+                                    "",
+                                    intent.kind(),
+                                    index < 3 ? Progress.Phase.COMPLETE : Progress.Phase.ABORTED,
+                                    1)
+                            .progress()));
+        }
+
+        assertThat(ledger.retained()).extracting(Content::version).containsExactlyInAnyOrder("worse", "three", "two");
     }
 }

@@ -110,7 +110,7 @@ final class SimulatedMember implements Follower.Actions {
         follower.update(
                 ledger,
                 records.values().stream().flatMap(own -> own.head().stream()).toList(),
-                matches);
+                selector -> matches);
         reconcile();
     }
 

@@ -106,8 +106,11 @@ final class DeploymentText {
         GenerationLine generation = report.generation();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("name", report.name()));
-        rows.add(
-                List.of("state", word(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
+        rows.add(List.of(
+                "state",
+                report.reason().startsWith(word(generation.state()))
+                        ? report.reason()
+                        : word(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
         rows.add(List.of(
                 "version",
                 desired(generation)

@@ -25,7 +25,7 @@ import picocli.CommandLine.ScopeType;
         description = {
             "Show, verify and control deployments.",
             "Lists each deployment with its version and the number of members that are current, staged, failed, drifted or offline. With NAME, also shows the waves, names the members that are not current, and gives the causes of failures.",
-            "With --verify or --repair, the exit code is 1 if a member that responds has modified files or has failed."
+            "With --verify or --repair, the exit code is 1 if a member that responds has modified files or has failed, or if none responds."
         },
         footer = {"banyan deployments", "banyan deployments shop --json", "banyan deployments shop --verify"})
 public final class DeploymentsCommand implements Runnable {
@@ -87,6 +87,10 @@ public final class DeploymentsCommand implements Runnable {
 
     private void requireIntact(DeploymentReport report) {
         List<DeploymentStatus.Member> offline = report.in(DeploymentStatus.MemberState.OFFLINE);
+        if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
+            throw new CommandFailedException(report.name()
+                    + " was not verified, because no target responds; check 'banyan members" + node.typed() + "'");
+        }
         if (!offline.isEmpty()) {
             console.note("banyan: " + report.name() + " was not verified on " + DeploymentText.names(offline)
                     + " (offline)");

@@ -40,6 +40,9 @@ public final class RolloutMonitor {
     private long tallyNanos;
     private int wave;
 
+    /** False during a repair, whose reports describe a rollout that has ended. */
+    private boolean showsProgress;
+
     public RolloutMonitor(Console console, Signals signals, NodeOptions node, boolean json) {
         this.console = console;
         this.signals = signals;
@@ -60,6 +63,7 @@ public final class RolloutMonitor {
                 + (started.targets() == 0 ? "" : " on " + Format.count(started.targets(), "member", "members"))
                 + " (generation " + generation.number() + ")");
         wave = Math.max(0, started.wave() - 1);
+        showsProgress = true;
         boolean detaches = limit.filter(Duration::isZero).isPresent();
         DeploymentReport report = detaches ? started : await(client, started, limit);
         if (json) {
@@ -81,8 +85,10 @@ public final class RolloutMonitor {
     DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
         return Interruptible.await(
                 signals,
-                "the rollout continues; " + command("deployments", started) + " shows it, and "
-                        + command("rollback", started) + " undoes it",
+                showsProgress
+                        ? "the rollout continues; " + command("deployments", started) + " shows it, and "
+                                + command("rollback", started) + " undoes it"
+                        : "the repair continues; " + command("deployments", started) + " shows it",
                 () -> {
                     long startNanos = System.nanoTime();
                     DeploymentReport report = started;
@@ -114,6 +120,9 @@ public final class RolloutMonitor {
     }
 
     private void show(DeploymentReport report) {
+        if (!showsProgress) {
+            return;
+        }
         int first = report.wave() - report.waveSizes().size();
         for (wave = Math.max(wave, first); wave < report.wave(); wave++) {
             progress("  wave " + (wave + 1) + ": activating "
@@ -192,7 +201,11 @@ public final class RolloutMonitor {
                         + (unhealthy.isEmpty() ? "" : ", but not healthy on " + unhealthy)
                 : report.reason().startsWith("paused")
                         ? command("deployments resume", report) + " tries again"
-                        : "there is no earlier deployment to return to";
+                        : "there is no earlier deployment to return to"
+                                + (report.count(MemberState.UNCHANGED) == 0
+                                        ? ""
+                                        : ", but " + DeploymentText.names(report.in(MemberState.UNCHANGED))
+                                                + " kept or restored what ran before");
         return "the rollout of " + report.name() + " " + report.reason() + "; " + outcome;
     }
 

@@ -56,6 +56,7 @@ final class DeployCluster implements AutoCloseable {
         Stream<String> usual = Stream.of(
                 "banyan.labels.role=web",
                 "banyan.bulk.keep=1s",
+                "banyan.receive.hook-from=[issuer]",
                 "banyan.receive.hook=[\"/bin/sh\", \"%s\", \"%s\"]".formatted(root.resolve("hook.sh"), member),
                 "banyan.receive.health-check=[\"/bin/sh\", \"-c\", \"[ ! -e \\\"$BANYAN_PATH/check\\\" ] || . $BANYAN_PATH/check\"]");
         return nodes.member(

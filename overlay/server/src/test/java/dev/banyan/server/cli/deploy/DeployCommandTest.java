@@ -256,6 +256,7 @@ class DeployCommandTest {
         assertThat(mount.resolve("film")).exists();
         cluster.run("deployments", "remove", "site", "--delete-files").succeeds();
         await().until(() -> !Files.exists(cluster.received("web-1", "site.versions")));
+        await().until(() -> !Files.exists(cluster.received(DeployCluster.ISSUER, "site.versions")));
         assertThat(cluster.received("web-1", "site.shared/web/uploads/photo")).exists();
         assertThat(mount.resolve("film")).exists();
     }
@@ -364,6 +365,75 @@ class DeployCommandTest {
 
         assertRunning("pruned", "1");
         assertThat(cluster.received("web-1", "pruned").toRealPath()).isEqualTo(stable);
+    }
+
+    @Test
+    void aFailedDeploymentDoesNotChangeTheTargets() throws IOException {
+        first.relabel(new TreeMap<>(Map.of("role", "web", "zone", "a")));
+        cluster.deploy(cluster.build("zoned", "1"), "--where", "role=web,zone!=a")
+                .succeeds();
+
+        cluster.deploy(cluster.build("zoned", "wide", "hook", "exit 1"), "--canary", "1")
+                .fails("rolled back");
+
+        assertThat(cluster.hookRuns("web-1", "zoned"))
+                .as("the canary, which only the wider selector matches")
+                .containsExactly("wide", "1");
+        Run narrow = cluster.deploy(cluster.build("zoned", "narrow", "hook", "exit 1"), "--where", "zone=a");
+        narrow.fails("no longer selected, and keeping the version that is running there: web-2, web-3, web-4");
+        assertThat(cluster.status("zoned").at("/generation/selector").asText()).isEqualTo("role=web,zone!=a");
+        assertRunning("zoned", "1");
+
+        cluster.deploy(cluster.build("small", "1"), "--where", "zone=a").succeeds();
+        cluster.deploy(cluster.build("small", "2", "hook", "exit 1"), "--canary", "1")
+                .fails("rolled back");
+        assertThat(cluster.received("web-2", "small")).doesNotExist();
+        assertThat(cluster.status("small").at("/counts/CURRENT").asInt()).isOne();
+    }
+
+    @Test
+    void aRollbackReplacesAModifiedCopy() throws IOException {
+        cluster.deploy(cluster.build("edited", "1")).succeeds();
+        Path old = cluster.received("web-1", "edited/version").toRealPath();
+        cluster.deploy(cluster.build("edited", "2")).succeeds();
+        Files.writeString(old, "edited\n");
+
+        cluster.run("rollback", "edited").succeeds();
+
+        assertThat(cluster.hookRuns("web-1", "edited")).containsExactly("1", "2", "1");
+    }
+
+    @Test
+    void aPathThatCannotBeSharedStopsTheRolloutBeforeAnySwitch() throws IOException {
+        Path build = cluster.build("linked", "1");
+        cluster.deploy(build).succeeds();
+        Files.createSymbolicLink(
+                cluster.received("web-1", "linked/data"), Files.createDirectories(root.resolve("disk")));
+
+        cluster.deploy(build, "--shared", "version/x").fails("version is a link or a file in this version");
+        cluster.deploy(cluster.build("linked", "2"), "--shared", "data").fails("the running version links it to");
+
+        WEB.forEach(member -> assertThat(cluster.hookRuns(member, "linked")).containsExactly("1"));
+    }
+
+    @Test
+    void afterAFailedFirstDeploymentASentVersionRunsAndCanBeRolledBackWhereItWasSent() throws IOException {
+        cluster.run("send", cluster.build("mixed", "1").toString(), "--where", "role=web")
+                .succeeds();
+        cluster.deploy(cluster.build("mixed", "bad", "hook", "exit 1")).fails("no earlier deployment");
+        await().until(() -> cluster.status("mixed").at("/counts/UNCHANGED").asInt() == 4);
+        cluster.deploy(cluster.build("mixed", "2")).succeeds();
+        cluster.run("deployments", "remove", "mixed").succeeds();
+        await().until(() -> !Files.exists(cluster.received(DeployCluster.ISSUER, "mixed.versions")));
+        Path next = cluster.build("mixed", "3");
+        await().until(() ->
+                cluster.run("send", next.toString(), "--where", "role=web").exitCode() == 0);
+
+        cluster.run("rollback", "mixed").succeeds();
+
+        assertRunning("mixed", "2");
+        assertThat(cluster.received("locked", "mixed")).doesNotExist();
+        assertThat(cluster.received(DeployCluster.ISSUER, "mixed")).doesNotExist();
     }
 
     @Test
