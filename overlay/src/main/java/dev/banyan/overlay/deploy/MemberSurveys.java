@@ -32,14 +32,16 @@ final class MemberSurveys {
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
 
     private final DeployContext context;
+    private final Function<DeployMessages.Probe, Report> responder;
     private final Questions<List<DeployMessages.Probe>, List<Report>> query;
 
     /** The surveys in progress, which a driver, commands and consoles share. */
     private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> running = new ConcurrentHashMap<>();
 
-    /** @param responder is called on the event loop */
+    /** @param responder must not block */
     MemberSurveys(DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
         this.context = context;
+        this.responder = responder;
         this.query = queries.reserved(
                 QueryService.RESERVED + "deploy-report", DeployMessages.PROBES, DeployMessages.REPORTS);
         query.answerLater(probes ->
@@ -98,6 +100,9 @@ final class MemberSurveys {
                 reports.put(member, all.get(index));
             }
         });
+        // Its own response travels through the root too. If that is late, a driver must not conclude that it has
+        // stopped.
+        reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
         result.answers().without().stream()
                 .filter(member -> !result.failures().containsKey(member)
                         && Names.NODE.matcher(member).matches())

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class DeploymentText {
     private static final int NAMES_MAX = 5;
     private static final int CAUSES_MAX = 3;
-    private static final int WAVES_MAX = 12;
+    private static final int WAVES_MAX = 8;
 
     private DeploymentText() {}
 

@@ -62,6 +62,7 @@ class DeployRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     @Tag("extended")
     void aNewMemberConvergesAfterTheCaHasBeenReplaced() throws IOException {
         try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {
