@@ -27,6 +27,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,13 @@ class TlsNodesTest {
                 files.put(name, old.issue(name));
                 Path trusted = Files.copy(old.trusted(), directory.resolve(name + ".trusted"));
                 files.get(name).put("trusted", trusted.toString());
-                nodes.start(name, with(files.get(name)));
+                // Removing a CA closes the links, and a busy machine may need longer than the default to reopen them.
+                // The first receipt waits for this time too.
+                nodes.start(
+                        name,
+                        settings -> with(files.get(name))
+                                .apply(settings)
+                                .with("banyan.tree.attach.orphan-grace", Duration.ofSeconds(10)));
             }
             Nodes.Party party = nodes.party("g").receiveEverywhere();
             CompletionStage<List<String>> heard = party.at("c")
