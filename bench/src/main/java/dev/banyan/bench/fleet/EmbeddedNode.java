@@ -3,6 +3,8 @@ package dev.banyan.bench.fleet;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlaySettings;
@@ -165,12 +167,16 @@ final class EmbeddedNode implements FleetNode {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        await(group.deployments().deploy(directory, CHANNEL, options));
+        await(deployments().deploy(directory, CHANNEL, options));
     }
 
     @Override
     public DeploymentReport deployment() {
-        return DeploymentReport.of(await(group.deployments().status(CHANNEL)));
+        return DeploymentReport.of(await(deployments().status(CHANNEL)));
+    }
+
+    private Deployments deployments() {
+        return ((Group) group).deployments();
     }
 
     private Topic<String> topic() {

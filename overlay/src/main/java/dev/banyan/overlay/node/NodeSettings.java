@@ -130,6 +130,11 @@ public record NodeSettings(
         return settings;
     }
 
+    /** The nodes whose deployments this node follows. */
+    public List<String> deployers() {
+        return deploy.from();
+    }
+
     /** Whether a transfer or a deployment can start the hook. */
     boolean runsHook() {
         return hook.isUsed() || (deploy.hasHook() && deploy.runsPrograms());

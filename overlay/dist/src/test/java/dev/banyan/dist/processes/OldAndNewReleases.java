@@ -159,8 +159,12 @@ final class OldAndNewReleases {
 
         assertThat(finished(deploy("app", "6")).path("succeeded").asBoolean()).isTrue();
         last.post("/v1/deployments/app/remove", "");
-        fleet.all()
-                .forEach(node -> await().until(() -> !Files.exists(node.received("app.versions/banyan-deployment"))));
+        for (var node : fleet.all()) {
+            await().until(() -> node.get("/v1/deployments/app")
+                    .at("/generation/state")
+                    .asText()
+                    .equals("REMOVED"));
+        }
         rollBack(last, "{}", "5", fleet.all());
         assertThat(first.received(".app.versions/1/files/version")).hasContent("1");
     }

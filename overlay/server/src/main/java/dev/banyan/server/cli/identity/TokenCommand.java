@@ -215,7 +215,7 @@ public final class TokenCommand {
 
     private List<String> deployers(@Nullable List<String> given) {
         if (given == null) {
-            return NodeSettings.of(node.settings().config()).deploy().from();
+            return NodeSettings.of(node.settings().config()).deployers();
         }
         List<String> names = given.stream().filter(name -> !name.isEmpty()).toList();
         SetupOptions.requireDeployers(names);
