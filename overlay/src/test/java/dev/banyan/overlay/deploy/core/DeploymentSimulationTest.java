@@ -150,6 +150,57 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void anAbortInTheLastWaveReturnsTheHealthyMembersInBatches() {
+        DeploymentSimulation world = deployed(9, 10);
+        List<SimulatedMember> healthy = world.members.subList(1, 9);
+        SimulatedMember operator = world.members.get(0);
+        world.members.get(9).broken = true;
+        world.deploy(operator, "good-new", strategy(0, 2), false);
+        runUntil(world, () -> head(operator).phase() == Progress.Phase.ABORTED);
+        assertThat(healthy)
+                .filteredOn(member -> member.current.equals("good-new"))
+                .hasSizeGreaterThan(4);
+
+        runUntil(world, () -> {
+            assertThat(healthy)
+                    .filteredOn(member -> member.installed
+                            .orElseThrow()
+                            .is(DeploymentSimulation.content("good-old"), Installed.Outcome.PENDING))
+                    .hasSizeLessThanOrEqualTo(2);
+            return healthy.stream().allMatch(member -> member.current.equals("good-old"));
+        });
+    }
+
+    @Test
+    void aMemberThatFailsWhileCatchingUpTriesAgainLater() {
+        DeploymentSimulation world = deployed(10, 5);
+        SimulatedMember newcomer = world.join();
+        newcomer.broken = true;
+        world.run(Duration.ofSeconds(50));
+        assertThat(newcomer.follower.report(newcomer.now()).state()).isEqualTo(Report.State.FAILED);
+
+        newcomer.broken = false;
+        world.run(Duration.ofMinutes(2));
+
+        assertThat(newcomer.follower.report(newcomer.now()).state()).isEqualTo(Report.State.CURRENT);
+        assertThat(newcomer.hookRuns).hasSize(2);
+    }
+
+    @Test
+    void aRollbackUsesAModifiedCopyIfNoIntactOneIsOffered() {
+        DeploymentSimulation world = deployed(11, 4);
+        world.deploy(world.members.get(0), "good-new", strategy(0, 0), false);
+        world.run(Duration.ofMinutes(1));
+        world.members.forEach(member -> member.versions.remove("good-old"));
+        world.members.forEach(member -> member.modified.add("good-old"));
+
+        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Optional.empty()));
+        world.run(Duration.ofSeconds(25));
+
+        assertThat(world.members.subList(1, 4)).allMatch(member -> member.current.equals("good-old"));
+    }
+
+    @Test
     void aMemberThatJoinsDuringARolloutGetsTheStableVersionFirst() {
         DeploymentSimulation world = deployed(3, 5);
         SimulatedMember operator = world.members.get(0);

@@ -19,6 +19,7 @@ final class SimulatedMember implements Follower.Actions {
     // On disk.
     final Map<String, Ledger> records = new TreeMap<>();
     final Set<String> versions = new TreeSet<>();
+    final Set<String> modified = new TreeSet<>();
     final Map<String, Boolean> hookResults = new TreeMap<>();
     final List<String> hookRuns = new ArrayList<>();
     Optional<Installed> installed = Optional.empty();
@@ -34,6 +35,9 @@ final class SimulatedMember implements Follower.Actions {
     Permits permits;
     boolean isRoot;
     boolean sending;
+
+    /** Whether the hook fails for every version. */
+    boolean broken;
 
     /** The token under which a wave has this member activating; empty otherwise. */
     String inWave = "";
@@ -148,7 +152,9 @@ final class SimulatedMember implements Follower.Actions {
                         new Inspection(
                                 versions.contains(content.version())
                                         ? Inspection.Presence.INTACT
-                                        : Inspection.Presence.MISSING,
+                                        : modified.contains(content.version())
+                                                ? Inspection.Presence.MODIFIED
+                                                : Inspection.Presence.MISSING,
                                 current.equals(content.version()),
                                 "",
                                 Optional.empty())));
@@ -185,7 +191,9 @@ final class SimulatedMember implements Follower.Actions {
                 : "";
         world.activating(this, head);
         later(50, () -> {
-            assertThat(versions).as("the complete versions of %s", name).contains(version);
+            assertThat(versions.contains(version) || modified.contains(version))
+                    .as("%s is complete on %s", version, name)
+                    .isTrue();
             current = version;
             if (hookResults.containsKey(next.run())) {
                 follower.activated(now(), result(hookResults.get(next.run())));
@@ -193,7 +201,7 @@ final class SimulatedMember implements Follower.Actions {
             }
             hookRuns.add(version);
             later(3000, () -> {
-                boolean passed = world.hasHealthChecks || world.passes(version);
+                boolean passed = !broken && (world.hasHealthChecks || world.passes(version));
                 hookResults.put(next.run(), passed);
                 follower.activated(now(), result(passed));
             });
