@@ -2,6 +2,7 @@ package dev.banyan.bench.cli;
 
 import dev.banyan.bench.live.Summary;
 import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.fanout.Conditions;
 import dev.banyan.bench.live.fanout.Contestant;
 import dev.banyan.bench.live.fanout.FanoutBench;
 import dev.banyan.bench.live.fanout.FanoutOptions;
@@ -11,9 +12,11 @@ import dev.banyan.bench.live.fanout.WarmUps;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -108,7 +111,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             names = "--warm-up",
             paramLabel = "TIME",
             converter = SecondsConverter.class,
-            description = "Warm-up time before each system's first measurement; later warm-ups last at most 3s"
+            description = "Warm-up time of new JVMs; with --tuned, later warm-ups last at most 3s"
                     + " (default: 15s; with --first-warm-up: 3s).")
     private @Nullable Duration warmUp;
 
@@ -120,6 +123,18 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             description = "Systems to measure, in this order; aeron and pekko are also available (default:"
                     + " ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
+
+    @Option(
+            names = "--tuned",
+            description =
+                    "Give all JVMs the options and the class archive of 'banyan node', and keep them for all rounds. By default, every round starts new JVMs with default options.")
+    private boolean tuned;
+
+    @Option(
+            names = "--link-rate",
+            paramLabel = "RATE",
+            description = "Run each process in a network namespace with this bandwidth, such as 40mbit. Requires root.")
+    private @Nullable String linkRate;
 
     FanoutBenchCommand(Console console) {
         super(console);
@@ -135,7 +150,8 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                 fanOut,
                 rounds,
                 warmUps(),
-                seconds(seconds));
+                seconds(seconds),
+                new Conditions(tuned, Optional.ofNullable(linkRate).map(BitRate::parse)));
     }
 
     private int window() {
@@ -159,7 +175,8 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                         .toMillis()
                 / MILLIS;
         double turn = warmUps.later().plus(options.window()).toMillis() / MILLIS + TURN_SECONDS;
-        return seconds(options.contestants().size() * (START_SECONDS + first + options.rounds() * turn));
+        int starts = options.conditions().tuned() ? 1 : options.rounds();
+        return seconds(options.contestants().size() * (starts * (START_SECONDS + first) + options.rounds() * turn));
     }
 
     @Override
@@ -180,6 +197,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                 "p50 ms",
                 "p99 ms",
                 "max ms",
+                "memory MB",
                 "lost",
                 "repeated",
                 "reordered"));
@@ -194,6 +212,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                         median(figures.p50Millis(), 2),
                         median(figures.p99Millis(), 2),
                         median(figures.maxMillis(), 1),
+                        median(figures.memoryMegabytes(), 0),
                         Long.toString(figures.lost()),
                         Long.toString(figures.repeated()),
                         Long.toString(figures.reordered()))));

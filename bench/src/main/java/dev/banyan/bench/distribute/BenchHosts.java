@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Where the processes of a contestant run. Numbered from 0, the source. */
-interface BenchHosts {
+public interface BenchHosts {
     /** Where the host is reached by the others. */
     String address(int host);
 

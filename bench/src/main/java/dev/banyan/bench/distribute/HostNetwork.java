@@ -50,7 +50,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
      * @param delay of one way between any two
      * @throws BenchException if this machine or this user cannot
      */
-    HostNetwork(int count, IntFunction<BitRate> rates, Duration delay) {
+    public HostNetwork(int count, IntFunction<BitRate> rates, Duration delay) {
         this(
                 count,
                 host -> queues(rates.apply(host), delay),

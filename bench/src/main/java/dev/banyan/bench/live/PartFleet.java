@@ -103,6 +103,15 @@ public final class PartFleet implements AutoCloseable {
      * @param runner words in front of the command; it must become the process it runs
      */
     public PartProcess start(String name, Class<? extends Part> part, List<String> jvmOptions, List<String> runner) {
+        List<String> options = new ArrayList<>(List.of("-XX:+UseSerialGC", FEW_LEAK_SAMPLES));
+        options.addAll(asNodesRun());
+        options.addAll(jvmOptions);
+        return startUntuned(name, part, options, runner);
+    }
+
+    /** Like {@link #start(String, Class, List, List)}, but without the JVM options and the class archive of {@code banyan node}. */
+    public PartProcess startUntuned(
+            String name, Class<? extends Part> part, List<String> jvmOptions, List<String> runner) {
         List<String> command = new ArrayList<>(runner);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(opened);
@@ -110,8 +119,7 @@ public final class PartFleet implements AutoCloseable {
             command.addAll(NEWER_JVM);
         }
         command.addAll(WARNINGS_TO_LOG);
-        command.addAll(List.of("-XX:+UseSerialGC", FEW_LEAK_SAMPLES));
-        command.addAll(asNodesRun());
+
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PartMain.class.getName(), part.getName()));
         Path log = logs.resolve(name + ".log");

@@ -9,12 +9,13 @@ import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SubscribeOptions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A node that publishes, or counts what its subscription brings. The tree forms itself. */
+/** A core node that publishes, or an edge node that subscribes. The tree forms itself. */
 public final class BanyanPeer implements Peer {
     private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
 
@@ -31,16 +32,20 @@ public final class BanyanPeer implements Peer {
     public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) {
         this.seat = seat;
         this.receiver = receiver;
-        member = BenchMember.start(
-                "node-" + seat.index(),
-                seat.publishes() ? List.of() : List.of("127.0.0.1:" + seat.port()),
-                Map.of(
-                        "banyan.tree.fan-out",
-                        seat.fanOut(),
-                        "banyan.tree.root-preference",
-                        seat.publishes() ? 1 : 0,
-                        "banyan.control.port",
-                        seat.publishes() ? seat.port() : 0));
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "banyan.tree.fan-out", seat.fanOut(),
+                "banyan.control.host", seat.host(),
+                "banyan.link.host", seat.host(),
+                "banyan.security.insecure", true));
+        settings.putAll(
+                seat.publishes()
+                        ? Map.of("banyan.tree.root-preference", 1, "banyan.link.port", seat.port())
+                        : Map.of(
+                                "banyan.role",
+                                "edge",
+                                "banyan.edge-seeds",
+                                List.of(seat.publisherHost() + ":" + seat.port())));
+        member = BenchMember.start("node-" + seat.index(), List.of(), settings);
         member.join();
         return Wire.object();
     }

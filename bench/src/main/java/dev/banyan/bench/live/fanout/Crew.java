@@ -3,6 +3,7 @@ package dev.banyan.bench.live.fanout;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.bench.distribute.BenchHosts;
 import dev.banyan.bench.live.Latencies;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.PartFleet;
@@ -11,24 +12,27 @@ import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.WarmUp;
 import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.live.node.ProcessWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
-/** The processes of one contestant: a publisher and its subscribers. They live through all rounds, so that compilers have done their work. */
+/** The processes of one contestant: a publisher and its subscribers.  */
 final class Crew implements AutoCloseable {
     private static final Duration OPEN_TIME = Duration.ofMinutes(2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /**
-     * Some of the others keep what a slow subscriber has not confirmed, and end when it does not fit. New objects have as much room as the JVM
-     * gives them on a machine of 24 GB: subscribers fill it at the same time, and with a tenth of it what the delays tell is how often.
+     * The heap of tuned JVMs. Some contestants retain what a slow subscriber has not confirmed. With a smaller young generation, the latencies
+     * reflect only how often the subscribers collect garbage.
      */
-    private static final List<String> JVM_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx768m");
+    private static final List<String> TUNED_HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx768m");
 
     private final Contestant contestant;
     private final FanoutOptions options;
+    private final BenchHosts hosts;
     private final PartFleet fleet = new PartFleet();
     private final int port = Loopback.freePort();
     private final List<PartProcess> all = new ArrayList<>();
@@ -39,11 +43,16 @@ final class Crew implements AutoCloseable {
     private final long startedNanos = System.nanoTime();
 
     /** Starts the processes; they open at their first turn. */
-    Crew(Contestant contestant, FanoutOptions options) {
+    Crew(Contestant contestant, FanoutOptions options, BenchHosts hosts) {
+        this.hosts = hosts;
         this.contestant = contestant;
         this.options = options;
         for (int i = 0; i <= options.subscribers(); i++) {
-            all.add(fleet.start(contestant.label() + "-" + i, PeerPart.class, JVM_OPTIONS));
+            String name = contestant.label() + "-" + i;
+            all.add(
+                    options.conditions().tuned()
+                            ? fleet.start(name, PeerPart.class, TUNED_HEAP, hosts.on(i))
+                            : fleet.startUntuned(name, PeerPart.class, List.of(), hosts.on(i)));
         }
     }
 
@@ -106,6 +115,8 @@ final class Crew implements AutoCloseable {
                 options.fanOut(),
                 options.sizeBytes(),
                 fleet.scratch().resolve(contestant.label() + "-" + index).toString(),
+                hosts.address(index),
+                hosts.address(0),
                 port);
         return Wire.object()
                 .put("peer", contestant.peerClass())
@@ -166,11 +177,21 @@ final class Crew implements AutoCloseable {
                 startSeconds,
                 slowest,
                 cpuSeconds,
+                residentBytes(),
                 deliveries,
                 Latencies.together(latencies),
                 sum(flaws, "lost"),
                 sum(flaws, "repeated"),
                 sum(flaws, "reordered"));
+    }
+
+    /** Includes the servers that the processes have started. */
+    private long residentBytes() {
+        return all.stream()
+                .flatMap(part -> ProcessHandle.of(part.pid()).stream())
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                .mapToLong(process -> ProcessWork.residentBytes(process.pid()).orElse(0L))
+                .sum();
     }
 
     private static long sum(List<Reading> readings, String field) {

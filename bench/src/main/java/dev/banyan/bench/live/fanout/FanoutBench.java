@@ -1,7 +1,10 @@
 package dev.banyan.bench.live.fanout;
 
+import dev.banyan.bench.distribute.BenchHosts;
+import dev.banyan.bench.distribute.HostNetwork;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Watcher;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,10 @@ public final class FanoutBench {
     public FanoutReport run() {
         List<Contestant> present =
                 options.contestants().stream().filter(this::takesPart).toList();
+        Optional<HostNetwork> network = options.conditions()
+                .linkRate()
+                .map(rate -> new HostNetwork(options.subscribers() + 1, host -> rate, Duration.ZERO));
+        BenchHosts hosts = network.isPresent() ? network.get() : BenchHosts.LOOPBACK;
         try {
             for (int round = 1; round <= options.rounds(); round++) {
                 for (Contestant contestant : present) {
@@ -47,7 +54,7 @@ public final class FanoutBench {
                             contestant.label() + ", round " + round);
                     List<@Nullable FanoutTurn> own = turns.computeIfAbsent(contestant, any -> new ArrayList<>());
                     boolean tried = !isGivenUp(own);
-                    own.add(tried ? turn(contestant) : null);
+                    own.add(tried ? turn(contestant, hosts) : null);
                     if (tried && isGivenUp(own) && round < options.rounds()) {
                         watcher.note(contestant.label() + " failed " + FAILURES_IN_A_ROW_MAX
                                 + " times in a row; skipping its remaining rounds");
@@ -56,6 +63,7 @@ public final class FanoutBench {
             }
         } finally {
             crews.values().forEach(Crew::close);
+            network.ifPresent(HostNetwork::close);
         }
         if (turns.values().stream().flatMap(List::stream).allMatch(turn -> turn == null)) {
             throw new BenchException("all systems failed: "
@@ -83,21 +91,29 @@ public final class FanoutBench {
         return obstacle.isEmpty();
     }
 
-    private @Nullable FanoutTurn turn(Contestant contestant) {
+    private @Nullable FanoutTurn turn(Contestant contestant, BenchHosts hosts) {
         try {
-            return crews.computeIfAbsent(contestant, absent -> new Crew(absent, options))
+            FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new Crew(absent, options, hosts))
                     .turn();
+            if (!options.conditions().tuned()) {
+                stop(contestant);
+            }
+            return turn;
         } catch (BenchException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
             }
             watcher.note(contestant.label() + " failed: " + e.getMessage());
             failures.computeIfAbsent(contestant, any -> new ArrayList<>()).add(String.valueOf(e.getMessage()));
-            Crew failed = crews.remove(contestant);
-            if (failed != null) {
-                failed.close();
-            }
+            stop(contestant);
             return null;
+        }
+    }
+
+    private void stop(Contestant contestant) {
+        Crew crew = crews.remove(contestant);
+        if (crew != null) {
+            crew.close();
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
  * @param rounds turns of each contestant; 1 or more
  * @param warmUps before each window
  * @param window what is measured in each turn; 100 ms or more
+ * @param conditions the JVM options and the network
  */
 public record FanoutOptions(
         List<Contestant> contestants,
@@ -25,7 +26,8 @@ public record FanoutOptions(
         int fanOut,
         int rounds,
         WarmUps warmUps,
-        Duration window) {
+        Duration window,
+        Conditions conditions) {
     private static final int SUBSCRIBERS_MAX = 64;
     private static final int SIZE_MAX = 1 << 20;
     private static final int FAN_OUT_MAX = 16;

@@ -3,6 +3,7 @@ package dev.banyan.bench.live.fanout;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.tree.config.BitRate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mode {@code closed-loop}: as fast as all take them; {@code fixed-rate}
  * @param messagesAheadMax most messages that the publisher was ahead of the slowest subscriber; 0 = unbounded
+ * @param tuned whether the JVMs had the options and the class archive of {@code banyan node}
+ * @param linkBitsPerSecond the bandwidth of each process; 0 on the loopback interface
  * @param contestants figures by name, in the order of their turns
  * @param banyan how Banyan compares; null unless it took part beside others
  */
@@ -34,6 +37,8 @@ public record FanoutReport(
         int fanOut,
         int rounds,
         double windowSeconds,
+        boolean tuned,
+        long linkBitsPerSecond,
         Map<String, Figures> contestants,
         @Nullable Comparison banyan,
         Machine machine) {
@@ -50,6 +55,7 @@ public record FanoutReport(
      * @param messagesPerSecond at the slowest subscriber
      * @param cpuSeconds processor time of all processes in a window
      * @param cpuMicrosPerDelivery of all processes, for one message at one subscriber
+     * @param memoryMegabytes resident memory of all processes, servers included
      * @param lost messages that did not come, summed over subscribers and turns
      * @param failures why turns failed, or why it did not take part
      */
@@ -59,6 +65,7 @@ public record FanoutReport(
             @Nullable Summary messagesPerSecond,
             @Nullable Summary cpuSeconds,
             @Nullable Summary cpuMicrosPerDelivery,
+            @Nullable Summary memoryMegabytes,
             @Nullable Summary p50Millis,
             @Nullable Summary p99Millis,
             @Nullable Summary p999Millis,
@@ -117,6 +124,8 @@ public record FanoutReport(
                 options.fanOut(),
                 options.rounds(),
                 options.window().toMillis() / 1e3,
+                options.conditions().tuned(),
+                options.conditions().linkRate().map(BitRate::bitsPerSecond).orElse(0L),
                 contestants,
                 turns.containsKey(Contestant.BANYAN) && turns.size() > 1 ? comparison(options, turns) : null,
                 Machine.current());
@@ -134,6 +143,7 @@ public record FanoutReport(
                 summary(done, FanoutTurn::slowestPerSecond, 0),
                 summary(done, FanoutTurn::cpuSeconds, DIGITS),
                 summary(done, FanoutTurn::cpuMicrosPerDelivery, DIGITS),
+                summary(done, FanoutTurn::memoryMegabytes, 0),
                 timed ? summary(done, turn -> turn.latencies().p50Millis(), DIGITS) : null,
                 timed ? summary(done, turn -> turn.latencies().p99Millis(), DIGITS) : null,
                 timed ? summary(done, turn -> turn.latencies().p999Millis(), DIGITS) : null,

@@ -17,9 +17,19 @@ public interface Peer extends AutoCloseable {
      * @param fanOut most children of a member, where the system has such
      * @param sizeBytes of the messages
      * @param directory for files that are mapped, of this member alone
-     * @param port a free one of loopback for the publisher to listen on, which all know before it has started
+     * @param host the IP address of this member
+     * @param publisherHost the IP address of the publisher
+     * @param port a free port for the publisher, which all members know before it has started
      */
-    record Seat(int index, int subscribers, int fanOut, int sizeBytes, String directory, int port) {
+    record Seat(
+            int index,
+            int subscribers,
+            int fanOut,
+            int sizeBytes,
+            String directory,
+            String host,
+            String publisherHost,
+            int port) {
         /** Whether it is the publisher's. */
         public boolean publishes() {
             return index == 0;

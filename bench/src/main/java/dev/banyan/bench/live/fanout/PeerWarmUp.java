@@ -57,6 +57,6 @@ public final class PeerWarmUp {
     }
 
     private static Peer.Seat seat(int index, Path directory) {
-        return new Peer.Seat(index, 1, 1, MESSAGE_BYTES, directory.toString(), 0);
+        return new Peer.Seat(index, 1, 1, MESSAGE_BYTES, directory.toString(), "127.0.0.1", "127.0.0.1", 0);
     }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.Wire;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -35,8 +37,8 @@ public final class TcpTree implements Peer {
         this.seat = seat;
         this.receiver = receiver;
         gathered = ByteBuffer.allocateDirect(Math.max(GATHERED_BYTES, LENGTH_BYTES + seat.sizeBytes()));
-        server = Loopback.listen();
-        return Wire.object().put("port", Loopback.port(server));
+        server = ServerSocketChannel.open().bind(new InetSocketAddress(seat.host(), 0));
+        return Wire.object().put("host", seat.host()).put("port", Loopback.port(server));
     }
 
     @Override
@@ -44,8 +46,10 @@ public final class TcpTree implements Peer {
         Seat own = java.util.Objects.requireNonNull(seat);
         ServerSocketChannel listening = java.util.Objects.requireNonNull(server);
         if (!own.publishes()) {
-            int above = (own.index() - 1) / own.fanOut();
-            parent = Loopback.connect(all.get(above).path("port").asInt());
+            JsonNode above = all.get((own.index() - 1) / own.fanOut());
+            parent = SocketChannel.open(new InetSocketAddress(
+                            above.path("host").asText(), above.path("port").asInt()))
+                    .setOption(StandardSocketOptions.TCP_NODELAY, true);
         }
         int firstChild = own.index() * own.fanOut() + 1;
         for (int child = firstChild; child < firstChild + own.fanOut() && child < all.size(); child++) {

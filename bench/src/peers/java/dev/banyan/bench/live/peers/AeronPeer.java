@@ -68,12 +68,12 @@ public final class AeronPeer implements Peer {
         if (seat.publishes()) {
             int control = freePort();
             publication = client.addExclusivePublication(
-                    "aeron:udp?control-mode=dynamic|control=127.0.0.1:" + control + "|fc=min,g:/" + seat.subscribers(),
+                    "aeron:udp?control-mode=dynamic|control=" + seat.host() + ":" + control + "|fc=min,g:/" + seat.subscribers(),
                     STREAM);
             return Wire.object().put("control", control);
         }
         subscription = client.addSubscription(
-                "aeron:udp?endpoint=127.0.0.1:0|control-mode=dynamic|control=127.0.0.1:"
+                "aeron:udp?endpoint=" + seat.host() + ":0|control-mode=dynamic|control=" + seat.publisherHost() + ":"
                         + publisher.path("control").asInt(),
                 STREAM);
         Subscription polled = subscription;

@@ -11,7 +11,7 @@ public final class JGroupsMain {
     /** @param args a name and, but for the first member, the address of the first one */
     public static void main(String[] args) throws Exception {
         LogLevel.warn.apply();
-        String own = JGroupsPeer.freeAddress();
+        String own = JGroupsPeer.freeAddress("127.0.0.1");
         JChannel channel = JGroupsPeer.channel(own, args.length > 1 ? args[1] : own);
         channel.setName(args[0]);
         channel.connect("idle");

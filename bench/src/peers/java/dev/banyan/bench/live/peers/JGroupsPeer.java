@@ -28,7 +28,7 @@ public final class JGroupsPeer implements Peer {
 
     @Override
     public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception {
-        String address = freeAddress();
+        String address = freeAddress(seat.host());
         JChannel opened = channel(
                 address,
                 publisher.isMissingNode() ? address : publisher.path("address").asText());
@@ -45,9 +45,9 @@ public final class JGroupsPeer implements Peer {
     }
 
     /** As JGroups writes it. */
-    static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1[" + socket.getLocalPort() + "]";
+    static String freeAddress(String host) throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+            return host + "[" + socket.getLocalPort() + "]";
         }
     }
 
@@ -58,7 +58,7 @@ public final class JGroupsPeer implements Peer {
      * @param first that of the first member, which may be its own
      */
     static JChannel channel(String own, String first) throws Exception {
-        System.setProperty("jgroups.bind_addr", "127.0.0.1");
+        System.setProperty("jgroups.bind_addr", own.substring(0, own.indexOf('[')));
         System.setProperty("jgroups.bind_port", own.replaceAll(".*\\[(.*)]", "$1"));
         System.setProperty("jgroups.tcpping.initial_hosts", first);
         return new JChannel("tcp.xml");

@@ -32,7 +32,7 @@ public final class NatsPeer implements Peer {
     public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception {
         String address = publisher.path("address").asText();
         if (seat.publishes()) {
-            NatsServer started = NatsServer.start(Path.of(seat.directory()));
+            NatsServer started = NatsServer.start(Path.of(seat.directory()), seat.host());
             server = started;
             address = started.address(PATIENCE);
         }

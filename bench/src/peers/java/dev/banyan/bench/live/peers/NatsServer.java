@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A {@code nats-server} on a free port of the loopback address. It ends with {@link #close}, and with this process in whatever way that ends. */
+/** A {@code nats-server} on a free port. It ends with {@link #close}, and with this process in whatever way that ends. */
 final class NatsServer implements AutoCloseable {
     private static final String PROGRAM = "nats-server";
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
@@ -30,11 +30,11 @@ final class NatsServer implements AutoCloseable {
      *
      * @param directory of this server alone, where it tells its port; made if it is missing
      */
-    static NatsServer start(Path directory) throws IOException {
+    static NatsServer start(Path directory, String host) throws IOException {
         Files.createDirectories(directory);
         Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException(PROGRAM + " is not on the PATH"));
         List<String> command =
-                List.of(program.toString(), "--addr=127.0.0.1", "--port=-1", "--ports_file_dir=" + directory);
+                List.of(program.toString(), "--addr=" + host, "--port=-1", "--ports_file_dir=" + directory);
         return new NatsServer(
                 new ProcessBuilder(Tether.endsWithThisProcess(command))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -60,7 +60,7 @@ public final class PekkoPeer implements Peer {
                                 "pekko.cluster.jmx.enabled = off",
                                 "pekko.cluster.downing-provider-class = \"\"",
                                 "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 30s",
-                                "pekko.remote.artery.canonical.hostname = \"127.0.0.1\"",
+                                "pekko.remote.artery.canonical.hostname = \"" + seat.host() + "\"",
                                 "pekko.remote.artery.canonical.port = 0"))
                         .withFallback(ConfigFactory.load()));
         system = opened;

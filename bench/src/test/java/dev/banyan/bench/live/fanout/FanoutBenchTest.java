@@ -26,7 +26,7 @@ class FanoutBenchTest {
     };
 
     private static final FanoutTurn DONE =
-            new FanoutTurn(1, 100, 2, 1_000_000, new Latencies.Figures(1, 1, 1, 1, 10), 0, 0, 0);
+            new FanoutTurn(1, 100, 2, 0, 1_000_000, new Latencies.Figures(1, 1, 1, 1, 10), 0, 0, 0);
 
     private static FanoutOptions brief(Contestant... contestants) {
         return new FanoutOptions(
@@ -37,7 +37,8 @@ class FanoutBenchTest {
                 4,
                 1,
                 new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO),
-                Duration.ofMillis(100));
+                Duration.ofMillis(100),
+                Conditions.PLAIN);
     }
 
     @Test
@@ -49,6 +50,7 @@ class FanoutBenchTest {
         FanoutReport.Figures tree = report.contestants().get("tcp-tree");
         assertThat(tree.startSeconds().median()).isPositive();
         assertThat(tree.p99Millis()).isNotNull();
+        assertThat(tree.memoryMegabytes().median()).isGreaterThan(20);
         assertThat(tree.failures()).isEmpty();
         assertThat(report.contestants().get("nats").failures())
                 .singleElement()

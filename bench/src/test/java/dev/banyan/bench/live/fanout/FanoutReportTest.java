@@ -26,12 +26,13 @@ class FanoutReportTest {
                 4,
                 3,
                 new WarmUps(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1),
+                Conditions.PLAIN);
     }
 
     private static FanoutTurn turn(double perSecond, double p99Millis) {
         return new FanoutTurn(
-                5, perSecond, 2, 1_000_000, new Latencies.Figures(1, p99Millis, p99Millis, p99Millis, 10), 1, 0, 0);
+                5, perSecond, 2, 0, 1_000_000, new Latencies.Figures(1, p99Millis, p99Millis, p99Millis, 10), 1, 0, 0);
     }
 
     private static Map<Contestant, List<FanoutTurn>> turns() {
@@ -102,7 +103,15 @@ class FanoutReportTest {
     void refusesOptionsThatMeanNothing() {
         assertThatThrownBy(() -> Contestant.of("smoke-signals")).hasMessageContaining("tcp-tree");
         assertThatThrownBy(() -> new FanoutOptions(
-                        List.of(Contestant.TCP_TREE), 7, 8, FAST, 4, 1, AT_ONCE, Duration.ofSeconds(1)))
+                        List.of(Contestant.TCP_TREE),
+                        7,
+                        8,
+                        FAST,
+                        4,
+                        1,
+                        AT_ONCE,
+                        Duration.ofSeconds(1),
+                        Conditions.PLAIN))
                 .hasMessageContaining("--size must be 16 to");
         assertThatThrownBy(() -> new FanoutOptions(
                         List.of(Contestant.TCP_TREE, Contestant.TCP_TREE),
@@ -112,7 +121,8 @@ class FanoutReportTest {
                         4,
                         1,
                         AT_ONCE,
-                        Duration.ofSeconds(1)))
+                        Duration.ofSeconds(1),
+                        Conditions.PLAIN))
                 .hasMessageContaining("without duplicates");
     }
 }

@@ -29,7 +29,10 @@ class TcpTreeTest {
             Tally tally = new Tally(next -> {});
             tally.expect(0);
             TcpTree member = new TcpTree();
-            facts.add(member.open(new Peer.Seat(i, MEMBERS - 1, 1, 100, "", 0), MissingNode.getInstance(), tally));
+            facts.add(member.open(
+                    new Peer.Seat(i, MEMBERS - 1, 1, 100, "", "127.0.0.1", "127.0.0.1", 0),
+                    MissingNode.getInstance(),
+                    tally));
             members.add(member);
             tallies.add(tally);
         }
