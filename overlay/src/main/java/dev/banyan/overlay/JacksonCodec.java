@@ -8,51 +8,70 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.banyan.tree.config.ApplicationLoader;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes values as JSON or CBOR with Jackson. */
 final class JacksonCodec<T> implements TopicCodec<T> {
+    /** Created at the first value: a node registers several codecs that it may never use, and a mapper takes half a second to initialize. */
     private static final class Mappers {
         static final ObjectMapper JSON = built(JsonMapper.builder());
         static final ObjectMapper CBOR = built(CBORMapper.builder());
 
         private static ObjectMapper built(MapperBuilder<?, ?> builder) {
-            return builder.findAndAddModules()
+            return builder.addModules(ObjectMapper.findModules(ApplicationLoader.find()))
                     .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
         }
+
+        static Binding bind(boolean binary, Type type) {
+            ObjectMapper mapper = binary ? CBOR : JSON;
+            JavaType known = mapper.constructType(type);
+            return new Binding(mapper.writerFor(known), mapper.readerFor(known));
+        }
     }
 
-    private final ObjectWriter writer;
-    private final ObjectReader reader;
+    private record Binding(ObjectWriter writer, ObjectReader reader) {}
 
-    private JacksonCodec(ObjectMapper mapper, Function<TypeFactory, JavaType> type) {
-        JavaType known = type.apply(mapper.getTypeFactory());
-        this.writer = mapper.writerFor(known);
-        this.reader = mapper.readerFor(known);
+    private final boolean binary;
+    private final Type type;
+    private volatile @Nullable Binding binding;
+
+    private JacksonCodec(boolean binary, Type type) {
+        this.binary = binary;
+        this.type = type;
     }
 
-    static <T> JacksonCodec<T> json(Function<TypeFactory, JavaType> type) {
-        return new JacksonCodec<>(Mappers.JSON, type);
+    static <T> JacksonCodec<T> json(Type type) {
+        return new JacksonCodec<>(false, type);
     }
 
-    static <T> JacksonCodec<T> cbor(Function<TypeFactory, JavaType> type) {
-        return new JacksonCodec<>(Mappers.CBOR, type);
+    static <T> JacksonCodec<T> cbor(Type type) {
+        return new JacksonCodec<>(true, type);
+    }
+
+    private Binding binding() {
+        Binding known = binding;
+        if (known == null) {
+            known = Mappers.bind(binary, type);
+            binding = known;
+        }
+        return known;
     }
 
     @Override
     public ByteBuffer encode(T value) throws IOException {
-        return ByteBuffer.wrap(writer.writeValueAsBytes(value));
+        return ByteBuffer.wrap(binding().writer().writeValueAsBytes(value));
     }
 
     @Override
     public T decode(ByteBuffer bytes) throws IOException {
-        return reader.readValue(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        return binding().reader().readValue(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
     }
 }

@@ -46,21 +46,21 @@ public interface TopicCodec<T> {
      * strings. Unknown properties are ignored, so publishers may be newer than subscribers.
      */
     static <T> TopicCodec<T> json(Class<T> type) {
-        return JacksonCodec.json(types -> types.constructType(type));
+        return JacksonCodec.json(type);
     }
 
     /** Like {@link #json(Class)}, for a generic type such as {@code new TypeReference<List<Price>>() {}}. */
     static <T> TopicCodec<T> json(TypeReference<T> type) {
-        return JacksonCodec.json(types -> types.constructType(type));
+        return JacksonCodec.json(type.getType());
     }
 
     /** Like {@link #json(Class)}, but encodes as CBOR, which is more compact. */
     static <T> TopicCodec<T> cbor(Class<T> type) {
-        return JacksonCodec.cbor(types -> types.constructType(type));
+        return JacksonCodec.cbor(type);
     }
 
     /** Like {@link #cbor(Class)}, for a generic type. */
     static <T> TopicCodec<T> cbor(TypeReference<T> type) {
-        return JacksonCodec.cbor(types -> types.constructType(type));
+        return JacksonCodec.cbor(type.getType());
     }
 }

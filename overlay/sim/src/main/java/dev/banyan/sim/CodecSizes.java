@@ -1,12 +1,12 @@
 package dev.banyan.sim;
 
 import dev.banyan.overlay.bulk.BulkFrameSizes;
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.link.HandshakeSizes;
 import dev.banyan.overlay.link.LinkKind;
-import dev.banyan.overlay.state.StateJacksonModule;
+import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -24,8 +24,8 @@ public final class CodecSizes implements WireSizes {
 
     private record Measured(Object item, int bytes) {}
 
-    private final CborCodec<TransferMessage> directory = TransferJacksonModule.codec(Integer.MAX_VALUE);
-    private final CborCodec<StateMessage> state = StateJacksonModule.codec(Integer.MAX_VALUE);
+    private final CborCodec<TransferMessage> directory = TransferSchema.codec(Integer.MAX_VALUE);
+    private final CborCodec<StateMessage> state = StateSchema.codec(Integer.MAX_VALUE);
     private final int noChangesBytes = state.encode(changes(List.of())).length;
     /** An entry or a presence goes over thousands of links at about the same time, and is encoded once. Threads may replace each other's. */
     private final @Nullable Measured[] measured = new Measured[MEASURED];

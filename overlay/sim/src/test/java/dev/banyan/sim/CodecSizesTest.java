@@ -2,19 +2,19 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.link.LinkKind;
-import dev.banyan.overlay.state.StateJacksonModule;
+import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
-import dev.banyan.tree.actor.TreeJacksonModule;
 import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.actor.TreeSchema;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
@@ -36,7 +36,7 @@ class CodecSizesTest {
     @Test
     void mailIsAsLongAsTheControlChannelWritesIt() {
         AttachMessage message = new AttachMessage.MoveRequested(TO);
-        int written = new CborCodec<>(TreeMail.class, new TreeJacksonModule(), ANY_LENGTH)
+        int written = new CborCodec<>(TreeMail.class, TreeSchema.SCHEMA, ANY_LENGTH)
                 .encode(new TreeMail(FROM, TO, message))
                 .length;
         int length = Integer.BYTES;
@@ -48,7 +48,7 @@ class CodecSizesTest {
     void messagesOfTheDirectoryAreAsLongAsTheirCodecWritesThem() {
         TransferMessage message = new TransferMessage.Limit(new TransferId("lima", 5, 1), new TransferLimit(2, 40_000));
         assertThat(sizes.directory(message))
-                .isEqualTo(TransferJacksonModule.codec(ANY_LENGTH).encode(message).length);
+                .isEqualTo(TransferSchema.codec(ANY_LENGTH).encode(message).length);
     }
 
     @ParameterizedTest
@@ -60,7 +60,7 @@ class CodecSizesTest {
         Presence gone = new Presence("n7", 5, 1L << 40, true, 60_000, 3, false);
         for (List<Presence> presences : List.of(List.<Presence>of(), List.of(gone, gone))) {
             StateMessage message = new StateMessage.Changes(presences, entries, count > 1);
-            int written = StateJacksonModule.codec(ANY_LENGTH).encode(message).length;
+            int written = StateSchema.codec(ANY_LENGTH).encode(message).length;
             assertThat(sizes.state(message)).isEqualTo(written);
             assertThat(sizes.state(message)).as("again").isEqualTo(written);
         }

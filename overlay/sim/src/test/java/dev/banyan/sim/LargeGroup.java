@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.ResultEntry;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
@@ -16,7 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.TransferActions;
-import dev.banyan.overlay.state.StateJacksonModule;
+import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -68,8 +68,8 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     private final List<CoordinatorEffect.MakePlan> made = new ArrayList<>();
     private long now = 1_000 * MILLI;
     private static final CborCodec<TreeMessage> TREE_CODEC = CborCodec.ofTreeMessages(1 << 20);
-    private static final CborCodec<TransferMessage> TRANSFER_CODEC = TransferJacksonModule.codec(1 << 20);
-    private static final CborCodec<StateMessage> STATE_CODEC = StateJacksonModule.codec(1 << 20);
+    private static final CborCodec<TransferMessage> TRANSFER_CODEC = TransferSchema.codec(1 << 20);
+    private static final CborCodec<StateMessage> STATE_CODEC = StateSchema.codec(1 << 20);
 
     @SuppressWarnings("UnusedVariable") // consumes the encodings, so that the JIT compiler cannot drop their cost
     private long encodedBytes;

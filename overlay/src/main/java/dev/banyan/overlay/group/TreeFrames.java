@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.state.StateJacksonModule;
+import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.attach.AttachMessage;
@@ -21,23 +21,42 @@ final class TreeFrames {
     @SuppressWarnings("ArrayRecordComponent") // Never compared; a wrapper would only add an allocation.
     record Encoded(int type, byte[] payload) {}
 
-    /** Codecs are slow to build and thread-safe, so all groups of a JVM share the set that was built last. */
-    private record Codecs(
-            int bytesMax,
-            CborCodec<TreeMessage> tree,
-            CborCodec<TransferMessage> transfers,
-            CborCodec<StateMessage> state) {
+    /** Codecs are thread-safe, so all groups of a JVM share the set that was built last. */
+    private static final class Codecs {
         private static @Nullable Codecs last;
+
+        private final int bytesMax;
+        private final CborCodec<TreeMessage> tree;
+        private final CborCodec<StateMessage> state;
+        private @Nullable CborCodec<TransferMessage> transfers;
+
+        private Codecs(int bytesMax) {
+            this.bytesMax = bytesMax;
+            this.tree = CborCodec.ofTreeMessages(bytesMax);
+            this.state = StateSchema.codec(bytesMax);
+        }
 
         static synchronized Codecs of(int bytesMax) {
             if (last == null || last.bytesMax != bytesMax) {
-                last = new Codecs(
-                        bytesMax,
-                        CborCodec.ofTreeMessages(bytesMax),
-                        TransferJacksonModule.codec(bytesMax),
-                        StateJacksonModule.codec(bytesMax));
+                last = new Codecs(bytesMax);
             }
             return last;
+        }
+
+        CborCodec<TreeMessage> tree() {
+            return tree;
+        }
+
+        CborCodec<StateMessage> state() {
+            return state;
+        }
+
+        /** Created at the first transfer, so that other groups do not load its classes. */
+        synchronized CborCodec<TransferMessage> transfers() {
+            if (transfers == null) {
+                transfers = TransferSchema.codec(bytesMax);
+            }
+            return transfers;
         }
     }
 

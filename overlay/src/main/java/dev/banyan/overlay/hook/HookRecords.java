@@ -28,10 +28,14 @@ import org.slf4j.LoggerFactory;
 final class HookRecords {
     private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
     private static final String SUFFIX = ".json";
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .addModule(new Jdk8Module())
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
+
+    /** Loaded at first use, since most nodes have no hook. */
+    private static final class Json {
+        static final ObjectMapper MAPPER = JsonMapper.builder()
+                .addModule(new Jdk8Module())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
+    }
 
     private final Path directory;
 
@@ -53,7 +57,7 @@ final class HookRecords {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
                 fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(MAPPER.writeValueAsBytes(note));
+            ByteBuffer bytes = ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(note));
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -97,7 +101,7 @@ final class HookRecords {
 
     private static Optional<HookRecord> read(Path file) {
         try {
-            HookRecord note = MAPPER.readValue(Files.readAllBytes(file), HookRecord.class);
+            HookRecord note = Json.MAPPER.readValue(Files.readAllBytes(file), HookRecord.class);
             if (note.format() != HookRecord.FORMAT) {
                 throw new IOException("unsupported format " + note.format() + ", expected " + HookRecord.FORMAT);
             }

@@ -1,14 +1,5 @@
 package dev.banyan.overlay.link;
 
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
@@ -17,7 +8,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * HELLO, WELCOME and REFUSED as CBOR maps; a HELLO starts with four magic bytes. Unknown fields are ignored, so that a
@@ -28,20 +22,6 @@ final class HandshakeCodec {
     static final int MAX_NAME_CHARS = 200;
 
     private static final byte[] MAGIC = "BNYN".getBytes(StandardCharsets.US_ASCII);
-
-    private static final ObjectMapper CBOR = CBORMapper.builder(CBORFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxDocumentLength(FrameRules.REFUSED_LIMIT)
-                            .maxNestingDepth(8)
-                            .maxStringLength(2048)
-                            .maxNameLength(64)
-                            .maxNumberLength(32)
-                            .maxTokenCount(1000)
-                            .build())
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
 
     private HandshakeCodec() {}
 
@@ -56,15 +36,23 @@ final class HandshakeCodec {
     record Refused(LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
 
     static byte[] encode(Hello hello) {
-        ObjectNode map = CBOR.createObjectNode();
+        Map<String, Object> map = new LinkedHashMap<>();
         map.put("min", hello.minVersion());
         map.put("max", hello.maxVersion());
         map.put("cluster", hello.cluster());
         map.put("group", hello.group());
-        map.set("from", node(hello.from()));
-        map.set("to", node(hello.to()));
-        hello.kind().accept(new KindWriter(map));
-        byte[] body = bytes(map);
+        map.put("from", node(hello.from()));
+        map.put("to", node(hello.to()));
+        map.put("kind", hello.kind().accept(new KindName()));
+        if (hello.kind() instanceof LinkKind.Tree tree) {
+            map.put("reservation", tree.reservation());
+            if (!tree.request().isEmpty()) {
+                map.put("request", tree.request());
+            }
+        } else if (hello.kind() instanceof LinkKind.Bulk bulk) {
+            map.put("transfer", bulk.transferId());
+        }
+        byte[] body = CborMaps.encode(map);
         byte[] payload = new byte[MAGIC.length + body.length];
         System.arraycopy(MAGIC, 0, payload, 0, MAGIC.length);
         System.arraycopy(body, 0, payload, MAGIC.length, body.length);
@@ -72,26 +60,28 @@ final class HandshakeCodec {
     }
 
     static byte[] encode(Welcome welcome) {
-        ObjectNode map = CBOR.createObjectNode();
+        Map<String, Object> map = new LinkedHashMap<>();
         map.put("version", welcome.version());
-        map.set("from", node(welcome.from()));
-        return bytes(map);
+        map.put("from", node(welcome.from()));
+        return CborMaps.encode(map);
     }
 
     static byte[] encode(Refused refused) {
-        ObjectNode map = CBOR.createObjectNode();
+        Map<String, Object> map = new LinkedHashMap<>();
         map.put("reason", refused.reason().code());
         map.put("min", refused.versions().oldest());
         map.put("max", refused.versions().newest());
         map.put("text", Texts.cut(refused.text()));
-        map.set("from", node(refused.from()));
-        ArrayNode redirects = map.putArray("redirects");
+        map.put("from", node(refused.from()));
+        List<Object> redirects = new ArrayList<>();
         refused.redirects().stream().limit(OfferedLink.MAX_REDIRECTS).forEach(redirect -> {
-            ObjectNode entry = redirects.addObject();
-            entry.set("node", node(redirect.node()));
+            Map<String, Object> entry = new LinkedHashMap<>();
+            entry.put("node", node(redirect.node()));
             entry.put("data", redirect.dataAddress());
+            redirects.add(entry);
         });
-        return bytes(map);
+        map.put("redirects", redirects);
+        return CborMaps.encode(map);
     }
 
     static Hello decodeHello(ByteBuf payload) throws HandshakeException {
@@ -101,7 +91,8 @@ final class HandshakeCodec {
             throw new HandshakeException(
                     LinkReason.NOT_BANYAN, "the first frame does not start with Banyan's magic number");
         }
-        JsonNode map = map(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
+        Map<?, ?> map =
+                map(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
         WireVersions versions = versions(map);
         return new Hello(
                 versions.oldest(),
@@ -114,26 +105,27 @@ final class HandshakeCodec {
     }
 
     static Welcome decodeWelcome(ByteBuf payload) throws HandshakeException {
-        JsonNode map = map(ByteBufUtil.getBytes(payload));
+        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
         return new Welcome(number(map, "version"), node(map, "from"));
     }
 
     static Refused decodeRefused(ByteBuf payload) throws HandshakeException {
-        JsonNode map = map(ByteBufUtil.getBytes(payload));
+        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
         List<Redirect> redirects = new ArrayList<>();
-        JsonNode array = map.path("redirects");
+        List<?> array = map.get("redirects") instanceof List<?> list ? list : List.of();
         if (array.size() > OfferedLink.MAX_REDIRECTS) {
             throw bad(array.size() + " redirects; at most " + OfferedLink.MAX_REDIRECTS + " are allowed");
         }
-        for (JsonNode entry : array) {
+        for (Object element : array) {
+            Map<?, ?> entry = fields(element);
             redirects.add(new Redirect(node(entry, "node"), text(entry, "data", MAX_NAME_CHARS)));
         }
-        String text = Texts.printable(map.path("text").asText(""));
-        WireVersions versions = map.has("min") ? versions(map) : WireVersions.UNTOLD;
+        String text = Texts.printable(map.get("text") instanceof String given ? given : "");
+        WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNTOLD;
         return new Refused(LinkReason.ofCode(number(map, "reason")), text, node(map, "from"), versions, redirects);
     }
 
-    private static WireVersions versions(JsonNode map) throws HandshakeException {
+    private static WireVersions versions(Map<?, ?> map) throws HandshakeException {
         int min = number(map, "min");
         int max = number(map, "max");
         if (min < 0 || max < min) {
@@ -142,46 +134,42 @@ final class HandshakeCodec {
         return new WireVersions(min, max);
     }
 
-    private static JsonNode map(byte[] bytes) throws HandshakeException {
-        JsonNode map;
+    private static Map<?, ?> map(byte[] bytes) throws HandshakeException {
+        Object value;
         try {
-            map = CBOR.readTree(bytes);
+            value = CborMaps.decode(bytes);
         } catch (IOException | RuntimeException e) {
             // The parser is not ours: whatever it throws for hostile bytes is the peer's fault, not a bug here.
             throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
         }
-        if (map == null || !map.isObject()) {
+        if (!(value instanceof Map<?, ?> map)) {
             throw bad("not a CBOR map");
         }
         return map;
     }
 
-    private static byte[] bytes(ObjectNode map) {
-        try {
-            return CBOR.writeValueAsBytes(map);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot encode " + map, e);
-        }
+    private static Map<?, ?> fields(@Nullable Object value) {
+        return value instanceof Map<?, ?> map ? map : Map.of();
     }
 
-    private static ObjectNode node(NodeId id) {
-        return CBOR.createObjectNode()
-                .put("name", id.name())
-                .put("incarnation", id.incarnation())
-                .put("address", id.address());
+    private static Map<String, Object> node(NodeId id) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("name", id.name());
+        map.put("incarnation", id.incarnation());
+        map.put("address", id.address());
+        return map;
     }
 
-    private static NodeId node(JsonNode map, String field) throws HandshakeException {
-        JsonNode node = map.path(field);
+    private static NodeId node(Map<?, ?> map, String field) throws HandshakeException {
+        Map<?, ?> node = fields(map.get(field));
         String name = text(node, "name", MAX_NAME_CHARS);
-        JsonNode incarnation = node.path("incarnation");
-        if (!incarnation.isIntegralNumber() || !incarnation.canConvertToLong() || incarnation.longValue() < 0) {
+        if (!(node.get("incarnation") instanceof Long incarnation) || incarnation < 0) {
             throw bad("field '" + field + ".incarnation' is not a non-negative number");
         }
-        return new NodeId(name, incarnation.longValue(), text(node, "address", MAX_NAME_CHARS));
+        return new NodeId(name, incarnation, text(node, "address", MAX_NAME_CHARS));
     }
 
-    private static LinkKind kind(JsonNode map) throws HandshakeException {
+    private static LinkKind kind(Map<?, ?> map) throws HandshakeException {
         String kind = text(map, "kind", 16);
         return switch (kind) {
             case "tree" -> treeKind(map);
@@ -192,60 +180,55 @@ final class HandshakeCodec {
         };
     }
 
-    private static LinkKind treeKind(JsonNode map) throws HandshakeException {
-        JsonNode reservation = map.path("reservation");
-        if (!reservation.isIntegralNumber() || !reservation.canConvertToLong()) {
+    private static LinkKind treeKind(Map<?, ?> map) throws HandshakeException {
+        if (!(map.get("reservation") instanceof Long reservation)) {
             throw bad("field 'reservation' is not a number");
         }
         return new LinkKind.Tree(
-                reservation.longValue(),
-                map.has("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
+                reservation, map.containsKey("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
     }
 
-    private static int number(JsonNode map, String field) throws HandshakeException {
-        JsonNode value = map.path(field);
-        if (!value.isIntegralNumber() || !value.canConvertToInt()) {
+    private static int number(Map<?, ?> map, String field) throws HandshakeException {
+        if (!(map.get(field) instanceof Long value) || value != value.intValue()) {
             throw bad("field '" + field + "' is not a number");
         }
         return value.intValue();
     }
 
-    private static String text(JsonNode map, String field, int maxChars) throws HandshakeException {
-        JsonNode value = map.path(field);
-        if (!value.isTextual() || value.textValue().isBlank()) {
+    private static String text(Map<?, ?> map, String field, int maxChars) throws HandshakeException {
+        if (!(map.get(field) instanceof String value) || value.isBlank()) {
             throw bad("field '" + field + "' is not a string");
         }
-        if (value.textValue().length() > maxChars) {
+        if (value.length() > maxChars) {
             throw bad("field '" + field + "' is longer than " + maxChars + " characters");
         }
-        return Texts.printable(value.textValue());
+        return Texts.printable(value);
     }
 
     private static HandshakeException bad(String message) {
         return new HandshakeException(LinkReason.BAD_HANDSHAKE, message);
     }
 
-    /** Adds the kind of a link to the map of a hello. */
-    private record KindWriter(ObjectNode map) implements LinkKind.Visitor<ObjectNode> {
+    /** The wire name of a link kind. */
+    private record KindName() implements LinkKind.Visitor<String> {
         @Override
-        public ObjectNode tree(LinkKind.Tree kind) {
-            map.put("kind", "tree").put("reservation", kind.reservation());
-            return kind.request().isEmpty() ? map : map.put("request", kind.request());
+        public String tree(LinkKind.Tree kind) {
+            return "tree";
         }
 
         @Override
-        public ObjectNode bulk(LinkKind.Bulk kind) {
-            return map.put("kind", "bulk").put("transfer", kind.transferId());
+        public String bulk(LinkKind.Bulk kind) {
+            return "bulk";
         }
 
         @Override
-        public ObjectNode repair(LinkKind.Repair kind) {
-            return map.put("kind", "repair");
+        public String repair(LinkKind.Repair kind) {
+            return "repair";
         }
 
         @Override
-        public ObjectNode mail(LinkKind.Mail kind) {
-            return map.put("kind", "mail");
+        public String mail(LinkKind.Mail kind) {
+            return "mail";
         }
     }
 }

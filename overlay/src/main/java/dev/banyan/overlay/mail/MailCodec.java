@@ -1,13 +1,10 @@
 package dev.banyan.overlay.mail;
 
-import com.fasterxml.jackson.databind.jsontype.NamedType;
 import dev.banyan.overlay.link.FrameTypes;
-import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.tree.actor.CborCodec;
-import dev.banyan.tree.actor.RecordModule;
+import dev.banyan.tree.actor.MessageSchema;
 import dev.banyan.tree.actor.TreeMail;
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,15 +29,13 @@ final class MailCodec {
 
     private static final CborCodec<SeedMessage> SEED_MESSAGES = new CborCodec<>(
             SeedMessage.class,
-            new RecordModule(
-                    "banyan-seed",
-                    SeedMessage.class,
+            new MessageSchema(
                     List.of(
-                            new NamedType(SeedMessage.Introduce.class, "E.Introduce"),
-                            new NamedType(SeedMessage.Check.class, "E.Check"),
-                            new NamedType(SeedMessage.Introduction.class, "E.Introduction"),
-                            new NamedType(SeedMessage.RetryLater.class, "E.RetryLater")),
-                    List.of(NodeId.class, CoreCluster.Core.class)),
+                            new MessageSchema.Kind(SeedMessage.Introduce.class, "E.Introduce"),
+                            new MessageSchema.Kind(SeedMessage.Check.class, "E.Check"),
+                            new MessageSchema.Kind(SeedMessage.Introduction.class, "E.Introduction"),
+                            new MessageSchema.Kind(SeedMessage.RetryLater.class, "E.RetryLater")),
+                    List.of()),
             BYTES_MAX);
 
     /** An encoded frame. */

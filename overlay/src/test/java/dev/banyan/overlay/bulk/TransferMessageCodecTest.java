@@ -39,7 +39,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
     private static final TransferId ID = new TransferId("lima", 5, 1);
 
     TransferMessageCodecTest() {
-        super(TransferJacksonModule.codec(64 * 1024), messages());
+        super(TransferSchema.codec(64 * 1024), messages());
     }
 
     static Stream<TransferMessage> messages() {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The expected fields are those of released nodes: recipients, origin, directory, bound of piped input and clock reading. */
 class WireHeaderTest {
-    private static final CborCodec<TransferMessage> CODEC = TransferJacksonModule.codec(64 * 1024);
+    private static final CborCodec<TransferMessage> CODEC = TransferSchema.codec(64 * 1024);
     private static final String VERSION = "ab".repeat(32);
     private static final DirectoryHeader DIRECTORY = DirectoryHeader.of(VERSION, 7, 2, true);
     private static final RollbackTarget TARGET = new RollbackTarget("", List.of("b"), true, List.of());

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.digest.Sha256;
@@ -37,7 +37,7 @@ final class TamperingRelay implements AutoCloseable {
     private static final int PAGE = 38;
     private static final int CHUNK = 48;
 
-    private final CborCodec<TransferMessage> codec = TransferJacksonModule.codec(1 << 20);
+    private final CborCodec<TransferMessage> codec = TransferSchema.codec(1 << 20);
     private final SSLServerSocket server;
     private final SSLContext asChild;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();

@@ -2,7 +2,7 @@ package dev.banyan.overlay.signing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -73,7 +73,7 @@ class IdentityDecodersFuzzTest {
                 new TransferKind.File(3));
         TransferSignature signature = new TransferSignature(
                 Statement.of("c", "g", header, new byte[32], Instant.EPOCH).encode(), record.proof());
-        CborCodec<TransferMessage> messages = TransferJacksonModule.codec(65_536);
+        CborCodec<TransferMessage> messages = TransferSchema.codec(65_536);
         Function<byte[], Object> request = bytes -> EnrolRequest.decode(bytes).isSigned();
         return List.of(
                 new Sample("statement", signature.statement(), Statement::decode),

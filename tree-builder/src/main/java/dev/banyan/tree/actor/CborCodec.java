@@ -1,88 +1,236 @@
 package dev.banyan.tree.actor;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.banyan.tree.actor.RecordLayout.Shape;
 import dev.banyan.tree.protocol.TreeMessage;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Messages of one kind as CBOR, with hard limits on what is read. Thread-safe.
+ * Encodes the messages of a {@link MessageSchema} as CBOR, with hard limits on what is read. It uses only Jackson's streaming API, because
+ * initializing data binding takes a fifth of a node's start. Thread-safe.
  *
- * @param <T> what the messages have in common
+ * @param <T> the common type of the messages
  */
 public final class CborCodec<T> {
     private static final int TEXT_LIMIT = 1024;
     private static final int DEPTH_LIMIT = 16;
 
     private final Class<T> type;
-    private final ObjectWriter writer;
-    private final ObjectReader reader;
+    private final CBORFactory factory;
+    private final Map<Class<?>, String> names = new HashMap<>();
+    private final Map<String, Class<?>> kinds = new HashMap<>();
+    private final Map<Class<?>, MessageSchema.Substitute<?, ?>> substitutes = new HashMap<>();
 
     /**
-     * @param type what is read and written
-     * @param module how it looks
+     * Creates a codec.
+     *
+     * @param type an interface of the schema's kinds, or a record
      * @param messageBytesMax longer messages are not read
      */
-    public CborCodec(Class<T> type, RecordModule module, int messageBytesMax) {
+    public CborCodec(Class<T> type, MessageSchema schema, int messageBytesMax) {
         this.type = type;
-        ObjectMapper mapper = CBORMapper.builder(CBORFactory.builder()
-                        .streamReadConstraints(StreamReadConstraints.builder()
-                                .maxDocumentLength(messageBytesMax)
-                                .maxStringLength(TEXT_LIMIT)
-                                .maxNestingDepth(DEPTH_LIMIT)
-                                .build())
+        this.factory = CBORFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxDocumentLength(messageBytesMax)
+                        .maxStringLength(TEXT_LIMIT)
+                        .maxNestingDepth(DEPTH_LIMIT)
                         .build())
-                .addModule(new Jdk8Module())
-                .addModule(module)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                 .build();
-        writer = mapper.writerFor(type);
-        reader = mapper.readerFor(type);
+        for (MessageSchema.Kind kind : schema.kinds()) {
+            names.put(kind.type(), kind.name());
+            kinds.put(kind.name(), kind.type());
+        }
+        for (MessageSchema.Substitute<?, ?> substitute : schema.substitutes()) {
+            substitutes.put(substitute.type(), substitute);
+        }
     }
 
-    /** The codec of tree messages. */
+    /** Returns a codec of tree messages. */
     public static CborCodec<TreeMessage> ofTreeMessages(int messageBytesMax) {
-        return new CborCodec<>(TreeMessage.class, new TreeJacksonModule(), messageBytesMax);
+        return new CborCodec<>(TreeMessage.class, TreeSchema.SCHEMA, messageBytesMax);
     }
 
-    /** The message as bytes. */
+    /** Encodes a message. */
     public byte[] encode(T message) {
-        try {
-            return writer.writeValueAsBytes(message);
-        } catch (JsonProcessingException e) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = factory.createGenerator(bytes)) {
+            write(out, message);
+        } catch (IOException e) {
             throw new IllegalStateException(type.getSimpleName() + " cannot be encoded: " + message, e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private void write(JsonGenerator out, Object value) throws IOException {
+        if (value instanceof Long || value instanceof Integer) {
+            out.writeNumber(((Number) value).longValue());
+        } else if (value instanceof String text) {
+            out.writeString(text);
+        } else if (value instanceof Float number) {
+            out.writeNumber(number);
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
+        } else if (value instanceof byte[] bytes) {
+            out.writeBinary(bytes);
+        } else if (value instanceof Enum<?> constant) {
+            out.writeString(constant.name());
+        } else if (value instanceof Optional<?> optional) {
+            if (optional.isPresent()) {
+                write(out, optional.get());
+            } else {
+                out.writeNull();
+            }
+        } else if (value instanceof List<?> list) {
+            out.writeStartArray(list, list.size());
+            for (Object element : list) {
+                write(out, element);
+            }
+            out.writeEndArray();
+        } else {
+            MessageSchema.Substitute<?, ?> substitute = substitutes.get(value.getClass());
+            writeRecord(out, substitute == null ? value : substitute.write(value));
+        }
+    }
+
+    private void writeRecord(JsonGenerator out, Object record) throws IOException {
+        String name = names.get(record.getClass());
+        if (name != null) {
+            out.writeStartArray();
+            out.writeString(name);
+        }
+        RecordLayout layout = RecordLayout.of(record.getClass());
+        out.writeStartArray();
+        for (int i = 0; i < layout.size(); i++) {
+            write(out, layout.component(record, i));
+        }
+        out.writeEndArray();
+        if (name != null) {
+            out.writeEndArray();
         }
     }
 
     /**
-     * The bytes as a message. Fields at the end that this version does not know are skipped; those that are missing there must be optional.
+     * Decodes a message. Unknown trailing components of a record are skipped; missing ones must be optional.
      *
-     * @throws UnknownKindException if this version does not know its kind, or that of something in it
-     * @throws IOException if they are not one; the message says why
+     * @throws UnknownKindException if this version does not know the kind of the message, or of a value in it
+     * @throws IOException if the bytes are not a valid message
      */
     public T decode(byte[] bytes) throws IOException {
-        T message;
-        try {
-            message = reader.readValue(bytes);
-        } catch (InvalidTypeIdException e) {
-            throw new UnknownKindException(String.valueOf(e.getTypeId()));
+        factory.streamReadConstraints().validateDocumentLength(bytes.length);
+        try (JsonParser in = factory.createParser(bytes)) {
+            in.nextToken();
+            T message = type.cast(read(in, new Shape(type, null)));
+            require(in.nextToken() == null, in, "the end of the message");
+            return message;
         } catch (RuntimeException e) {
             throw new IOException("not a " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
-        if (message == null) {
-            throw new IOException("not a " + type.getSimpleName() + ": null");
+    }
+
+    /** Reads the value that starts at the current token. */
+    private Object read(JsonParser in, Shape shape) throws IOException {
+        Class<?> declared = shape.type();
+        Shape element = shape.element();
+        if (element != null && declared == Optional.class) {
+            return in.hasToken(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(read(in, element));
         }
-        return message;
+        if (!in.hasToken(JsonToken.START_ARRAY)) {
+            return readScalar(in, declared);
+        }
+        if (element != null) {
+            List<Object> list = new ArrayList<>();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                list.add(read(in, element));
+            }
+            return list;
+        }
+        if (declared.isInterface() || names.containsKey(declared)) {
+            return readKind(in, declared);
+        }
+        if (!declared.isRecord()) {
+            throw unexpected(in, declared.getSimpleName());
+        }
+        MessageSchema.Substitute<?, ?> substitute = substitutes.get(declared);
+        return substitute == null ? readRecord(in, declared) : substitute.read(readRecord(in, substitute.wireType()));
+    }
+
+    private static Object readScalar(JsonParser in, Class<?> declared) throws IOException {
+        JsonToken token = in.currentToken();
+        if (token == JsonToken.VALUE_NUMBER_INT && (declared == long.class || declared == Long.class)) {
+            return in.getLongValue();
+        } else if (token == JsonToken.VALUE_NUMBER_INT && (declared == int.class || declared == Integer.class)) {
+            return in.getIntValue();
+        } else if (token != null && token.isNumeric() && (declared == float.class || declared == Float.class)) {
+            return in.getFloatValue();
+        } else if (token != null && token.isBoolean() && declared == boolean.class) {
+            return in.getBooleanValue();
+        } else if (token == JsonToken.VALUE_STRING && declared == String.class) {
+            return in.getText();
+        } else if (token == JsonToken.VALUE_STRING && declared.isEnum()) {
+            for (Object constant : declared.getEnumConstants()) {
+                if (((Enum<?>) constant).name().equals(in.getText())) {
+                    return constant;
+                }
+            }
+        } else if (declared == byte[].class
+                && (token == JsonToken.VALUE_EMBEDDED_OBJECT || token == JsonToken.VALUE_STRING)) {
+            return in.getBinaryValue();
+        }
+        throw unexpected(in, declared.getSimpleName());
+    }
+
+    private Object readKind(JsonParser in, Class<?> family) throws IOException {
+        require(in.nextToken() == JsonToken.VALUE_STRING, in, "the name of a kind");
+        String name = in.getText();
+        Class<?> kind = kinds.get(name);
+        if (kind == null || !family.isAssignableFrom(kind)) {
+            throw new UnknownKindException(name);
+        }
+        require(in.nextToken() == JsonToken.START_ARRAY, in, "the components of a message");
+        Object record = readRecord(in, kind);
+        require(in.nextToken() == JsonToken.END_ARRAY, in, "the end of a message");
+        return record;
+    }
+
+    private Object readRecord(JsonParser in, Class<?> declared) throws IOException {
+        RecordLayout layout = RecordLayout.of(declared);
+        Object[] components = new Object[layout.size()];
+        int count = 0;
+        for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
+            require(token != null, in, "the end of a record");
+            if (count < components.length) {
+                components[count] = read(in, layout.shape(count));
+                count++;
+            } else {
+                in.skipChildren();
+            }
+        }
+        for (; count < components.length; count++) {
+            if (layout.shape(count).type() != Optional.class) {
+                throw new IOException(layout.name(count) + " is missing");
+            }
+            components[count] = Optional.empty();
+        }
+        return layout.create(components);
+    }
+
+    private static void require(boolean found, JsonParser in, String expected) throws IOException {
+        if (!found) {
+            throw unexpected(in, expected);
+        }
+    }
+
+    private static IOException unexpected(JsonParser in, String expected) {
+        return new IOException("expected " + expected + ", found " + in.currentToken());
     }
 }

@@ -15,7 +15,7 @@ final class Samples {
     private Samples() {}
 
     static Stream<TreeMessage> ofEveryKind() {
-        return TreeJacksonModule.KINDS.stream().map(kind -> (TreeMessage) sample(kind.getType()));
+        return TreeSchema.SCHEMA.kinds().stream().map(kind -> (TreeMessage) sample(kind.type()));
     }
 
     private static Object sample(Type type) {

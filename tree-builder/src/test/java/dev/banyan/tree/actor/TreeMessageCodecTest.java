@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.nice.NiceMessage;
 import dev.banyan.tree.planned.PlanMessage;
@@ -101,5 +102,17 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
     void refusesText() {
         assertThatThrownBy(() -> codec.decode("GET / HTTP/1.1".getBytes(StandardCharsets.US_ASCII)))
                 .isInstanceOf(IOException.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void writesTheSameBytesAsTheSerializerOfCoreNodes(TreeMessage message) throws IOException {
+        CBORMapper mapper = CBORMapper.builder()
+                .addModule(new Jdk8Module())
+                .addModule(new TreeJacksonModule())
+                .build();
+
+        assertThat(codec.encode(message))
+                .isEqualTo(mapper.writerFor(TreeMessage.class).writeValueAsBytes(message));
     }
 }

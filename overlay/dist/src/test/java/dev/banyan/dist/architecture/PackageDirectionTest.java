@@ -546,7 +546,7 @@ class PackageDirectionTest {
                 .dependOnClassesThat(residesInAny(FEATURES)
                         .or(residesIn("overlay.bulk"))
                         .and(residesIn("overlay.state.core").negate())
-                        .and(nameMatching(".*(Settings|JacksonModule)").negate()))
+                        .and(nameMatching(".*(Settings|Schema)").negate()))
                 .check(PRODUCT);
     }
 

@@ -22,7 +22,7 @@ class TransferKindRulesTest {
                 .haveNameMatching(BULK + "WireHeader(\\$.*)?")
                 .should()
                 .onlyHaveDependentClassesThat()
-                .haveNameMatching(BULK + "(WireHeader|TransferJacksonModule)(\\$.*)?")
+                .haveNameMatching(BULK + "(WireHeader|TransferSchema)(\\$.*)?")
                 .check(PRODUCT);
     }
 

@@ -2,7 +2,7 @@ package dev.banyan.overlay.group.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.TransferJacksonModule;
+import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.NeighboursOnly;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
@@ -35,7 +35,7 @@ class TreeBacklogTest {
     private static final NodeId SOURCE = Fixtures.node("m0");
     private static final NodeId RELAY = Fixtures.node("m1");
     private static final NodeId CHILD = Fixtures.node("m1999");
-    private static final CborCodec<TransferMessage> CODEC = TransferJacksonModule.codec(1 << 20);
+    private static final CborCodec<TransferMessage> CODEC = TransferSchema.codec(1 << 20);
     private static final List<StripePlan.Seat> SEATS = IntStream.range(0, MEMBERS)
             .mapToObj(i -> new StripePlan.Seat(
                     Fixtures.node("m" + i),

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class StateJacksonModuleTest {
-    private static final CborCodec<StateMessage> CODEC = StateJacksonModule.codec(64 * 1024);
+class StateSchemaTest {
+    private static final CborCodec<StateMessage> CODEC = StateSchema.codec(64 * 1024);
 
     static Stream<StateMessage> messages() {
         Key key = new Key("é", "load");
