@@ -1,0 +1,69 @@
+package dev.banyan.spring;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import java.time.Duration;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Provides the {@link OverlaySettings}, {@link Overlay} and {@link Group} beans, unless {@code banyan.enabled} is false.
+ * An application that defines its own {@code Overlay} bean also joins its own groups.
+ */
+@AutoConfiguration
+@Conditional(Switches.Enabled.class)
+public final class BanyanAutoConfiguration {
+    BanyanAutoConfiguration() {}
+
+    @Bean
+    @ConditionalOnMissingBean
+    OverlaySettings banyanSettings(
+            ConfigurableEnvironment environment, ObjectProvider<OverlaySettingsCustomizer> customizers) {
+        OverlaySettings settings = SettingsBinder.bind(environment);
+        for (OverlaySettingsCustomizer customizer : customizers.orderedStream().toList()) {
+            settings = customizer.customize(settings);
+        }
+        return settings;
+    }
+
+    /** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
+    @Configuration(proxyBeanMethods = false)
+    @Conditional(Switches.Enabled.class)
+    @ConditionalOnMissingBean(Overlay.class)
+    static class Node {
+        /** Destroy methods run after the web server and all other lifecycle beans have stopped, dependents first. */
+        @Bean(destroyMethod = "close")
+        @Lazy(false)
+        Overlay banyanOverlay(OverlaySettings settings) {
+            try {
+                return Overlay.start(settings);
+            } catch (ConfigException e) {
+                throw NodeStartException.invalidSetting(String.valueOf(e.getMessage()), e);
+            } catch (OverlayException e) {
+                throw new NodeStartException(
+                        String.valueOf(e.getMessage()),
+                        "Correct the cause, or set " + Switches.ENABLED + "=false to start without a node.",
+                        e);
+            }
+        }
+
+        /** The node leaves the group when it closes. Leaving separately would delete resumable partial files. */
+        @Bean(destroyMethod = "")
+        @Lazy(false)
+        @ConditionalOnMissingBean
+        @Conditional(Switches.AutoJoin.class)
+        Group banyanGroup(Overlay node, OverlaySettings settings, ConfigurableEnvironment environment) {
+            Duration timeout = AutoJoin.timeout(environment);
+            return AutoJoin.join(node, settings.config().getString("banyan.group"), timeout);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.banyan.spring;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Metric;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlayException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The health of a node, independent of the Spring Boot version.
+ *
+ * @param status the code of an Actuator status
+ * @param details what the health endpoint shows; never secrets
+ */
+record NodeHealth(String status, Map<String, Object> details) {
+    static final String REASON = "reason";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final String DETACHED = "detached";
+
+    /** Queries the node. Blocks for at most two seconds. */
+    static NodeHealth of(Overlay node) {
+        try {
+            CompletableFuture<?> ended = node.ended().toCompletableFuture();
+            if (ended.isDone()) {
+                ended.get();
+                return down(node, "the node has stopped");
+            }
+            return node.cluster()
+                    .thenCombine(node.metrics(), (view, metrics) -> running(node, view, groups(metrics)))
+                    .toCompletableFuture()
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | OverlayException e) {
+            return down(node, reason(e));
+        } catch (TimeoutException e) {
+            return down(node, "the node did not respond within " + TIMEOUT.toSeconds() + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return down(node, "the health check was interrupted");
+        }
+    }
+
+    /** Returns the message of a failure, or of its cause if it only wraps the failure of a stage. */
+    static String reason(Exception failure) {
+        Throwable cause = failure.getCause();
+        Throwable actual = failure instanceof ExecutionException && cause != null ? cause : failure;
+        return Objects.requireNonNullElse(actual.getMessage(), actual.toString());
+    }
+
+    private static NodeHealth running(Overlay node, ClusterView view, Map<String, String> groups) {
+        String state = view.state().name().toLowerCase(Locale.ROOT);
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("node", node.name());
+        details.put("cluster", state);
+        details.put("groups", groups);
+        if (view.state() != ClusterView.State.MEMBER) {
+            details.put(
+                    REASON, view.obstacle().orElse(view.detail().isEmpty() ? "the node is " + state : view.detail()));
+        } else if (groups.isEmpty()) {
+            // An edge node reports itself as a member without contacting a seed, until it joins a group.
+            details.put(REASON, "the node is in no group");
+            return new NodeHealth("UNKNOWN", details);
+        } else if (groups.containsValue(DETACHED)) {
+            details.put(REASON, "the node is not attached to the tree of every group");
+        }
+        return new NodeHealth(details.containsKey(REASON) ? "OUT_OF_SERVICE" : "UP", details);
+    }
+
+    /** The metrics cover all groups of the node, including those that are not beans. */
+    private static Map<String, String> groups(List<Metric> metrics) {
+        Map<String, String> groups = new TreeMap<>();
+        metrics.stream()
+                .filter(metric -> metric.name().equals("banyan_tree_attached"))
+                .flatMap(metric -> metric.values().stream())
+                .forEach(sample -> groups.put(
+                        sample.labels().getOrDefault("group", ""), sample.value() > 0 ? "attached" : DETACHED));
+        return groups;
+    }
+
+    private static NodeHealth down(Overlay node, String reason) {
+        return new NodeHealth("DOWN", new TreeMap<>(Map.of("node", node.name(), REASON, reason)));
+    }
+}

@@ -1,0 +1,155 @@
+package dev.banyan.spring;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.tree.config.ApplicationLoader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Maps Spring's relaxed property names to the node's keys, which it takes from the library's defaults. */
+final class SettingKeys {
+    /** What a key holds. */
+    enum Kind {
+        VALUE,
+        LIST,
+        SECTION,
+        /** A section of strings with arbitrary names, such as the labels. */
+        MAP,
+        /** A string in a {@link #MAP}. */
+        ENTRY,
+        /** A property of the starter, which the node must not see. */
+        STARTER,
+        UNKNOWN
+    }
+
+    /** A setting; its path starts with {@code banyan}. */
+    record SettingKey(List<String> path, Kind kind) {
+        String name() {
+            return ConfigUtil.joinPath(path);
+        }
+
+        boolean isPekko() {
+            return path.size() > 1 && path.get(1).equals(PEKKO);
+        }
+    }
+
+    static final String ROOT = "banyan";
+
+    private static final String PEKKO = "pekko";
+    private static final Pattern SEPARATORS = Pattern.compile("[-_.]");
+    private static final Pattern WORD_START = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|_");
+
+    private final Map<List<String>, SettingKey> byPath = new LinkedHashMap<>();
+
+    /** Environment variables do not distinguish dots from dashes, so this index ignores both. */
+    private final Map<String, SettingKey> byLetters = new LinkedHashMap<>();
+
+    SettingKeys() {
+        Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT)
+                .forEach(name -> add(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
+        // The first definition of a key wins. Only allKeys has the advanced settings, but system properties distort it.
+        Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.own())
+                .resolve();
+        collect(List.of(ROOT, PEKKO), defaults.getObject(PEKKO), false);
+        collect(List.of(ROOT), defaults.getObject(ROOT), false);
+        ConfigObject all = NodeConfig.allKeys().getObject(ROOT).withoutKey(PEKKO);
+        collect(List.of(ROOT), all, false);
+        collect(List.of(ROOT), all, true);
+    }
+
+    private void collect(List<String> path, ConfigValue value, boolean withSystemProperties) {
+        if (!withSystemProperties && value.origin().description().equals("system properties")) {
+            return;
+        }
+        Kind kind = add(new SettingKey(path, kindOf(path, value))).kind();
+        if (kind == Kind.SECTION && value instanceof ConfigObject section) {
+            section.forEach((name, inner) -> collect(append(path, List.of(name)), inner, withSystemProperties));
+        }
+    }
+
+    private static Kind kindOf(List<String> path, ConfigValue value) {
+        if (value instanceof ConfigObject section) {
+            return section.isEmpty() && !path.contains(PEKKO) ? Kind.MAP : Kind.SECTION;
+        }
+        return switch (value.valueType()) {
+            // banyan.deploy.from is a list whose default is null.
+            case LIST, NULL -> Kind.LIST;
+            default -> Kind.VALUE;
+        };
+    }
+
+    private SettingKey add(SettingKey key) {
+        byLetters.putIfAbsent(letters(String.join("", key.path())), key);
+        return byPath.computeIfAbsent(uniform(key.path()), path -> key);
+    }
+
+    /** Returns the names of Banyan's own settings, for property sources that cannot list their properties. */
+    Stream<String> names() {
+        return byPath.values().stream()
+                .filter(key -> !key.isPekko() && (key.kind() == Kind.VALUE || key.kind() == Kind.LIST))
+                .map(SettingKey::name);
+    }
+
+    /** Returns the key for the elements of a property name; if it is unknown, up to the first unknown element. */
+    SettingKey ofProperty(List<String> elements) {
+        SettingKey key = new SettingKey(List.of(ROOT), Kind.SECTION);
+        for (int i = 1; i < elements.size(); i++) {
+            List<String> rest = elements.subList(i, elements.size());
+            if (key.kind() == Kind.MAP) {
+                return entry(key, rest);
+            }
+            SettingKey below = byPath.get(uniform(elements.subList(0, i + 1)));
+            if (below == null && key.isPekko()) {
+                return new SettingKey(append(key.path(), rest), Kind.VALUE);
+            }
+            if (below == null) {
+                String dashed = WORD_START.matcher(rest.get(0)).replaceAll("-").toLowerCase(Locale.ROOT);
+                return new SettingKey(append(key.path(), List.of(dashed)), Kind.UNKNOWN);
+            }
+            key = below;
+        }
+        return key;
+    }
+
+    /** Returns the key for the lower-case words of an environment variable; empty if it is not a setting. */
+    Optional<SettingKey> ofVariable(List<String> words) {
+        for (int end = words.size(); end > 1; end--) {
+            SettingKey key = byLetters.get(letters(String.join("", words.subList(0, end))));
+            if (key != null && end == words.size()) {
+                return Optional.of(key).filter(found -> found.kind() == Kind.VALUE || found.kind() == Kind.LIST);
+            }
+            if (key != null && key.kind() == Kind.MAP) {
+                return Optional.of(entry(key, words.subList(end, words.size())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static SettingKey entry(SettingKey map, List<String> name) {
+        return new SettingKey(append(map.path(), List.of(String.join(".", name))), Kind.ENTRY);
+    }
+
+    private static List<String> uniform(List<String> path) {
+        return path.stream().map(SettingKeys::letters).toList();
+    }
+
+    private static String letters(String name) {
+        return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+
+    private static List<String> append(List<String> path, List<String> rest) {
+        List<String> longer = new ArrayList<>(path);
+        longer.addAll(rest);
+        return List.copyOf(longer);
+    }
+}
