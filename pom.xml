@@ -465,6 +465,9 @@
           <name>!banyan.quick</name>
         </property>
       </activation>
+      <modules>
+        <module>overlay/spring-boot-starter</module>
+      </modules>
       <build>
         <plugins>
           <plugin>

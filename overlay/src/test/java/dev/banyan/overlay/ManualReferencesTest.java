@@ -32,7 +32,8 @@ class ManualReferencesTest {
     private static final Pattern SETTING = Pattern.compile("(?<![./\\w])(?<!get\\(\")banyan(\\.[a-z0-9-]+)+");
 
     /** Names that only look like settings. */
-    private static final Set<String> OTHER_NAMES = Set.of("banyan.yaml", "banyan.members");
+    private static final Set<String> OTHER_NAMES =
+            Set.of("banyan.yaml", "banyan.members", "banyan.enabled", "banyan.auto-join", "banyan.auto-join-timeout");
 
     /** @param anchor empty for a link to a whole file */
     private record Link(Path target, String anchor) {
