@@ -212,6 +212,19 @@ public interface Group {
     <T> Topic<T> topic(String name, TopicCodec<T> codec);
 
     /**
+     * Returns a handle for subscribing to all topics whose names match a pattern, including topics that are created
+     * later. Names are split into tokens at dots. The token {@code *} matches exactly one token, and a final {@code >}
+     * matches one or more: {@code prices.*} matches {@code prices.eur}, and {@code prices.>} also matches
+     * {@code prices.eur.usd}. In {@link #topic}, these characters have no special meaning.
+     *
+     * @param codec the codec of all matching topics
+     * @throws OverlayException if the pattern is invalid, or this node has left the group
+     */
+    default <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
+        throw new UnsupportedOperationException("Group.topics is not implemented");
+    }
+
+    /**
      * Returns a handle for a replicated table with one value per member. It uses no resources until a value is written.
      *
      * @param name 1 to 200 characters, not blank; the prefix {@code banyan.} is reserved

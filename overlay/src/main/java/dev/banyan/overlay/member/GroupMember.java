@@ -16,6 +16,7 @@ import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicPattern;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
@@ -445,6 +446,11 @@ public final class GroupMember implements Group {
     @Override
     public <T> Topic<T> topic(String topic, TopicCodec<T> codec) {
         return topics.topic(topic, codec);
+    }
+
+    @Override
+    public <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
+        return topics.matching(pattern, codec);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicPattern;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
@@ -81,5 +82,10 @@ public final class Topics {
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
         return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees), codec);
+    }
+
+    /** Returns a handle for the topics whose names match a pattern. */
+    public <T> TopicPattern<T> matching(String pattern, TopicCodec<T> codec) {
+        throw new UnsupportedOperationException("wildcards are not implemented");
     }
 }
