@@ -2,6 +2,7 @@ package dev.banyan.overlay.live;
 
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
+import dev.banyan.overlay.live.core.LiveFrame;
 import java.util.List;
 
 /** The numbers of kinds, causes and flags in frames about live streams. A number that was once given keeps its meaning. */
@@ -23,6 +24,18 @@ final class FrameKinds {
     static final int LEAVING = 15;
     static final int GRANT_AHEAD = 16;
     static final int AWAITED = 17;
+    static final int PATTERN_SYNCED = 18;
+    static final int PATTERN_REFUSED = 19;
+
+    /** Flag of a subscriber count: some subscriber blocks its publishers. */
+    static final int BLOCKING = 1;
+
+    /** Flag of a subscriber count: the name is a pattern. Since protocol version 5. */
+    static final int PATTERN = 2;
+
+    /** By their numbers. */
+    static final List<LiveFrame.PatternRefused.Cause> REFUSAL_CAUSES =
+            List.of(LiveFrame.PatternRefused.Cause.OLDER_VERSION, LiveFrame.PatternRefused.Cause.TOPIC_LIMIT);
 
     /** By their numbers. */
     static final List<EndCause> END_CAUSES = List.of(EndCause.CLOSED, EndCause.LOST);
@@ -41,6 +54,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= AWAITED;
+        return kind <= PATTERN_REFUSED;
     }
 }

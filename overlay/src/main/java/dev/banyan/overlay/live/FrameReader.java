@@ -14,6 +14,7 @@ import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -63,6 +64,10 @@ final class FrameReader {
             case FrameKinds.INTEREST ->
                 new LiveFrame.Interest(list("number of topic interests", WISH_BYTES_MIN, this::wish));
             case FrameKinds.TOPIC_SYNCED -> new LiveFrame.TopicSynced(topic());
+            case FrameKinds.PATTERN_SYNCED -> new LiveFrame.PatternSynced(pattern(topic()));
+            case FrameKinds.PATTERN_REFUSED ->
+                new LiveFrame.PatternRefused(
+                        pattern(topic()), node(), in.oneOf("cause of a refusal", FrameKinds.REFUSAL_CAUSES));
             case FrameKinds.FLOORS ->
                 new LiveFrame.Floors(term(), list("number of low watermarks", FLOOR_BYTES_MIN, this::floor));
             case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("awaited offset"));
@@ -146,7 +151,22 @@ final class FrameReader {
     }
 
     private SubscriberCount audience() throws LiveFormatException {
-        return new SubscriberCount(topic(), members(), in.flag("blocking subscriber"));
+        String name = topic();
+        int members = members();
+        int flags = in.u8("flags of a subscriber count");
+        if (flags > (FrameKinds.BLOCKING | FrameKinds.PATTERN)) {
+            throw new LiveFormatException("the flags of a subscriber count are " + flags + "; expected 0 to 3");
+        }
+        String key = (flags & FrameKinds.PATTERN) == 0 ? name : pattern(name).key();
+        return new SubscriberCount(key, members, (flags & FrameKinds.BLOCKING) != 0);
+    }
+
+    private static TopicFilter pattern(String text) throws LiveFormatException {
+        try {
+            return new TopicFilter(text);
+        } catch (IllegalArgumentException e) {
+            throw new LiveFormatException("invalid topic pattern '" + text + "': " + e.getMessage());
+        }
     }
 
     private Extent extent() throws LiveFormatException {

@@ -11,6 +11,7 @@ import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
@@ -80,9 +81,10 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
     }
 
     void audience(SubscriberCount audience) {
-        out.text(audience.topic());
+        TopicFilter pattern = TopicFilter.ofKey(audience.topic());
+        out.text(pattern == null ? audience.topic() : pattern.text());
         out.number(audience.members());
-        flag(audience.blocking());
+        out.u8((audience.blocking() ? FrameKinds.BLOCKING : 0) | (pattern == null ? 0 : FrameKinds.PATTERN));
     }
 
     void extent(Extent extent) {
@@ -163,6 +165,20 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
     public void topicSynced(LiveFrame.TopicSynced frame) {
         out.u8(FrameKinds.TOPIC_SYNCED);
         out.text(frame.topic());
+    }
+
+    @Override
+    public void patternSynced(LiveFrame.PatternSynced frame) {
+        out.u8(FrameKinds.PATTERN_SYNCED);
+        out.text(frame.pattern().text());
+    }
+
+    @Override
+    public void patternRefused(LiveFrame.PatternRefused frame) {
+        out.u8(FrameKinds.PATTERN_REFUSED);
+        out.text(frame.pattern().text());
+        node(frame.member());
+        out.u8(FrameKinds.REFUSAL_CAUSES.indexOf(frame.cause()));
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
@@ -123,7 +124,9 @@ public final class LiveShell implements LiveStreams {
 
     @Override
     public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
-        StreamId.checkedTopic(topic);
+        if (TopicFilter.ofKey(topic) == null) {
+            StreamId.checkedTopic(topic);
+        }
         long number = subscriptionNumbers.incrementAndGet();
         LocalSubscription subscription = new LocalSubscription(this, number, listener);
         Runnable open = () -> {

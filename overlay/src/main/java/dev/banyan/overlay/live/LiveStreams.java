@@ -22,6 +22,7 @@ public interface LiveStreams {
     /**
      * Subscribes to a topic: every stream of it that there is or will be. Nothing is delivered before {@link IncomingStreams#grant}.
      *
+     * @param topic its name, or a {@link dev.banyan.overlay.live.core.TopicFilter#key} for all topics that match
      * @param start where to begin in streams that exist already
      * @param policy what becomes of it when the publishers would have to wait for it
      * @throws IllegalArgumentException if this is no name for a topic

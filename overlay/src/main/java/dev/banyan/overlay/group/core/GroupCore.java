@@ -224,7 +224,7 @@ public final class GroupCore {
             streams = there;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    there.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role));
+                    there.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role, link.older));
                 }
             }
             boolean isRoot = root;
@@ -334,7 +334,7 @@ public final class GroupCore {
             pacing.olderLinksChanged(now, 1);
         }
         carryOut(directory.neighbourUp(now, link.peer, link.role));
-        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role));
+        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role, link.older));
         tellState(core -> core.linkOpened(now, number, link.role == LinkRole.PARENT));
         if (link.role == LinkRole.PARENT) {
             tellTree(new Input.LinkOpened(link.peer));

@@ -234,6 +234,9 @@ final class Endings {
         state.streams.remove(stream.id);
         missedSince.remove(stream.id);
         stream.topic.streams.remove(stream.id);
+        if (stream.topic.streams.isEmpty()) {
+            state.patterns.lastStreamRemoved(stream.topic);
+        }
         state.touch(stream.topic);
         for (Channel channel : List.copyOf(stream.channels)) {
             if (channel.ownAlias != 0 && channel.peerHave < stream.end) {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.live.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,7 +25,12 @@ final class Interests {
         boolean wanted = audience.members() > 0;
         TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
         if (topic == null) {
-            if (wanted) {
+            TopicFilter pattern = TopicFilter.ofKey(audience.topic());
+            if (wanted && pattern != null) {
+                state.send(
+                        child,
+                        new LiveFrame.PatternRefused(pattern, state.self, LiveFrame.PatternRefused.Cause.TOPIC_LIMIT));
+            } else if (wanted) {
                 // There is nothing to tell for want of room, but a wish cannot be taken back, and made anew, before it
                 // is answered.
                 state.send(child, new LiveFrame.TopicSynced(audience.topic()));
@@ -43,6 +49,35 @@ final class Interests {
     private void changed(TopicState topic) {
         state.touch(topic);
         topic.streams.values().forEach(state::touch);
+        topic.matches.forEach(this::changed);
+    }
+
+    /** The pattern cannot reach the root: its subscriptions fail, here and below, instead of missing messages. */
+    void refuse(LiveFrame.PatternRefused refusal) {
+        TopicState pattern = state.topics.get(refusal.pattern().key());
+        if (pattern == null) {
+            return;
+        }
+        subscribers.failAll(pattern, refusal.reason());
+        for (PeerLink link : state.links.values()) {
+            if (pattern.children.remove(link.number) != null) {
+                link.synced.remove(pattern.name);
+                state.send(link, refusal);
+            }
+        }
+        changed(pattern);
+    }
+
+    /** A parent with an older protocol version would close the link if a report contained a pattern. */
+    void refusePatternsIfParentIsOlder() {
+        PeerLink parent = state.parent;
+        if (parent == null || !parent.older) {
+            return;
+        }
+        for (TopicState pattern : state.patterns.all()) {
+            refuse(new LiveFrame.PatternRefused(
+                    Objects.requireNonNull(pattern.filter), parent.peer, LiveFrame.PatternRefused.Cause.OLDER_VERSION));
+        }
     }
 
     void parentWants(PeerLink parent, List<TopicInterest> wishes) {
@@ -97,7 +132,8 @@ final class Interests {
             }
             for (PeerLink link : state.links.values()) {
                 tellStreams(topic, link);
-                if (link.isChild()) {
+                // Children announce every stream, so they need to hear only of the topics that match.
+                if (link.isChild() && !topic.isPattern()) {
                     wishFor(topic, link, news);
                 }
             }
@@ -106,6 +142,7 @@ final class Interests {
             }
             if (topic.isUnused()) {
                 state.topics.remove(name);
+                state.patterns.removed(topic);
             }
         }
         state.touchedTopics.clear();
@@ -133,11 +170,16 @@ final class Interests {
         if (!topic.isWantedThrough(link.number)) {
             return;
         }
-        for (StreamState stream : topic.streams.values()) {
-            announcer.introduce(stream, link);
+        for (TopicState covered : topic.covered()) {
+            for (StreamState stream : covered.streams.values()) {
+                announcer.introduce(stream, link);
+            }
         }
-        if (link.isChild() && topic.synced && link.synced.add(topic.name)) {
-            state.send(link, new LiveFrame.TopicSynced(topic.name));
+        if (topic.synced && topic.children.containsKey(link.number) && link.synced.add(topic.name)) {
+            TopicFilter pattern = topic.filter;
+            state.send(
+                    link,
+                    pattern == null ? new LiveFrame.TopicSynced(topic.name) : new LiveFrame.PatternSynced(pattern));
         }
     }
 }

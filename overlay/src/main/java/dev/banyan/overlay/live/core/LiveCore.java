@@ -68,8 +68,13 @@ public final class LiveCore {
      * @param role what the peer is to this node
      */
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
+        return linkOpened(nowNanos, link, peer, role, false);
+    }
+
+    /** As {@link #linkOpened(long, int, NodeId, LinkRole)}. An {@code older} peer is never sent a pattern. */
+    public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean older) {
         begin(nowNanos);
-        neighbours.opened(link, peer, role);
+        neighbours.opened(link, peer, role, older);
         return finish();
     }
 
@@ -239,7 +244,7 @@ public final class LiveCore {
 
     // ---- subscriptions
 
-    /** The application subscribes to a topic. */
+    /** The application subscribes to a topic, or to the pattern with that {@link TopicFilter#key}. */
     public List<LiveEffect> subscribed(
             long nowNanos, long subscription, String topic, StartAt start, SlowPolicy policy) {
         begin(nowNanos);
@@ -330,7 +335,10 @@ public final class LiveCore {
 
     /** The topics that it knows, by name. */
     public List<TopicUse> topics() {
-        return state.topics.values().stream().map(TopicUse::of).toList();
+        return state.topics.values().stream()
+                .filter(topic -> !topic.isPattern())
+                .map(TopicUse::of)
+                .toList();
     }
 
     /** Whether all that local publishers have said has reached every member that counts. */
@@ -358,6 +366,8 @@ public final class LiveCore {
         rootDuty.tick();
         reports.tick();
         settleTouched();
+        // The root may just have forgotten a topic's last stream, and no further input may come.
+        tellOfTopics();
         announcer.flush();
     }
 
@@ -373,6 +383,7 @@ public final class LiveCore {
 
     private void tellOfTopics() {
         if (!state.touchedTopics.isEmpty()) {
+            interests.refusePatternsIfParentIsOlder();
             state.touchedTopics.forEach(reports::changed);
             interests.settle();
         }

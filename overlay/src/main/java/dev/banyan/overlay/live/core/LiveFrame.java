@@ -106,6 +106,46 @@ public sealed interface LiveFrame {
         }
     }
 
+    /** From parent to child: all matching streams that were opened before the child reported the pattern have been announced. */
+    record PatternSynced(TopicFilter pattern) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.patternSynced(this);
+        }
+    }
+
+    /**
+     * From parent to child: the pattern cannot reach the root, and the parent has dropped it.
+     *
+     * @param member the ancestor that cannot accept it
+     */
+    record PatternRefused(TopicFilter pattern, NodeId member, Cause cause) implements LiveFrame {
+        /** Why a member cannot accept a pattern. */
+        public enum Cause {
+            /** Its protocol version has no patterns. */
+            OLDER_VERSION,
+            /** It has reached its topic limit. */
+            TOPIC_LIMIT
+        }
+
+        /** The error for the application. */
+        String reason() {
+            String ancestor = "member " + member.name() + ", which is above this node in the group's tree, ";
+            return ancestor
+                    + switch (cause) {
+                        case OLDER_VERSION ->
+                            "runs an older version of Banyan without wildcard subscriptions; upgrade it, or subscribe to each topic by name";
+                        case TOPIC_LIMIT ->
+                            "has reached its limit of topics and patterns; raise banyan.live.topic-limit there";
+                    };
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.patternRefused(this);
+        }
+    }
+
     /**
      * From child to parent, applied as a whole, so that no minimum ever covers the wrong members: what has changed in the sender's
      * subtree since its last report on this link.
@@ -256,6 +296,10 @@ public sealed interface LiveFrame {
         void interest(Interest frame);
 
         void topicSynced(TopicSynced frame);
+
+        void patternSynced(PatternSynced frame);
+
+        void patternRefused(PatternRefused frame);
 
         void report(Report frame);
 

@@ -254,6 +254,23 @@ final class LiveFrames {
         }
 
         @Override
+        public void patternSynced(LiveFrame.PatternSynced frame) {
+            if (isFrom(
+                    false,
+                    "synchronization marker for pattern " + frame.pattern().text())) {
+                parts.reports().answered(link, frame.pattern().key());
+            }
+        }
+
+        @Override
+        public void patternRefused(LiveFrame.PatternRefused frame) {
+            if (isFrom(false, "refusal of pattern " + frame.pattern().text())
+                    && parts.reports().refused(link, frame.pattern().key())) {
+                parts.interests().refuse(frame);
+            }
+        }
+
+        @Override
         public void report(LiveFrame.Report frame) {
             if (isFrom(true, "report")) {
                 parts.reports().apply(link, frame, parts.interests());

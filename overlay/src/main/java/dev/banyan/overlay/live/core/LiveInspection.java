@@ -32,12 +32,12 @@ public record LiveInspection(LiveCore core) {
                 .filter(child -> core.state.links.values().stream().anyMatch(link -> link.peer.equals(child)));
     }
 
-    /** Whether that child has said that somebody there, at it or below, subscribes to the topic. */
+    /** Whether that child has said that somebody there, at it or below, subscribes to the topic or to a matching pattern. */
     public boolean wants(String topic, NodeId child) {
-        TopicState known = core.state.topics.get(topic);
-        return known != null
-                && core.state.links.values().stream()
-                        .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number));
+        return core.state.topics.values().stream()
+                .filter(known -> known.name.equals(topic) || known.matches(topic))
+                .anyMatch(known -> core.state.links.values().stream()
+                        .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number)));
     }
 
     /** How the stream stands at this node; null if it is not known here. */

@@ -65,6 +65,8 @@ final class LiveReports {
         extentsTold.clear();
         streamNews.addAll(state.streams.values());
         topicNews.addAll(state.topics.keySet());
+        // The new parent may not support them.
+        state.patterns.all().forEach(state::touch);
         dueNanos = state.nowNanos;
         urgent = true;
         for (PeerLink link : state.links.values()) {
@@ -97,6 +99,20 @@ final class LiveReports {
             topic.synced = true;
             state.touch(topic);
         }
+    }
+
+    /**
+     * A parent has refused a pattern. That answers the request, which can now be withdrawn.
+     *
+     * @return false if the refusal is obsolete: the request was withdrawn, or this node has another parent
+     */
+    boolean refused(PeerLink parent, String key) {
+        if (parent != state.parent || !audiencesTold.containsKey(key)) {
+            return false;
+        }
+        parent.synced.add(key);
+        changed(key);
+        return true;
     }
 
     /** The stream is forgotten here. */
@@ -218,7 +234,17 @@ final class LiveReports {
 
     /** Somebody below wants the topic, and has not said how far it is; who ignores a stream that has ended never will. */
     private boolean whoHasNotSpoken(StreamState stream) {
-        for (int link : stream.topic.children.keySet()) {
+        List<TopicState> patterns = stream.topic.patterns;
+        for (int i = 0; i < patterns.size(); i++) {
+            if (whoHasNotSpoken(stream, patterns.get(i))) {
+                return true;
+            }
+        }
+        return whoHasNotSpoken(stream, stream.topic);
+    }
+
+    private boolean whoHasNotSpoken(StreamState stream, TopicState wanted) {
+        for (int link : wanted.children.keySet()) {
             PeerLink child = state.links.get(link);
             Channel channel = child == null ? null : child.channels.get(stream.id);
             boolean isOver = channel != null && channel.ignored && stream.isEnded();

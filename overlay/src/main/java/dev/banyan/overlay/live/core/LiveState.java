@@ -29,7 +29,11 @@ final class LiveState {
     final LiveSettings settings;
     final Memory memory;
     final LinkedHashMap<Integer, PeerLink> links = new LinkedHashMap<>();
+
+    /** Topics by name, and patterns by key. */
     final TreeMap<String, TopicState> topics = new TreeMap<>();
+
+    final Patterns patterns = new Patterns(this);
     /** In the order in which they became known, as are all tables of streams that bytes go through: comparing names takes long. */
     final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
     /** Streams for which time matters: they stand still, or might be taken from somebody else. */
@@ -137,24 +141,30 @@ final class LiveState {
         if (topic == null) {
             return null;
         }
-        StreamState stream = new StreamState(id, topic, local, local || topic.synced);
+        if (topic.streams.isEmpty()) {
+            patterns.firstStreamAdded(topic);
+        }
+        StreamState stream = new StreamState(id, topic, local, local || topic.knowsEarlierStreams());
         streams.put(id, stream);
         topic.streams.put(id, stream);
         return stream;
     }
 
-    /** The topic of that name, which may be new; null if there is no room for it. */
+    /** The topic of that name or the pattern with that key, which may be new; null if there is no room for it. */
     @Nullable
     TopicState topic(String name) {
         TopicState known = topics.get(name);
         if (known == null && topics.size() >= settings.topicLimit()) {
-            refuse("topic " + name, "topic-limit");
+            refuse("topic " + TopicFilter.display(name), "topic-limit");
             return null;
         }
         if (known == null) {
             known = new TopicState(name);
             known.synced = root;
             topics.put(name, known);
+            if (known.isPattern()) {
+                patterns.added(known);
+            }
         }
         return known;
     }

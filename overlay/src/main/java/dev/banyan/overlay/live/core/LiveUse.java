@@ -3,7 +3,7 @@ package dev.banyan.overlay.live.core;
 /**
  * What a {@link LiveCore} has to do, and has done.
  *
- * @param topics it knows
+ * @param topics it knows, patterns included
  * @param streams it knows, those that only pass by included
  * @param publishers open at this node
  * @param subscriptions of this node

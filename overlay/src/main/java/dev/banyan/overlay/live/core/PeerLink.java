@@ -13,6 +13,10 @@ final class PeerLink extends Outlet {
     final int number;
     final NodeId peer;
     final LinkRole role;
+
+    /** The peer's protocol version has no patterns. */
+    final boolean older;
+
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
     /** Topics that the peer was told to be wanted (to a child). */
     final TreeSet<String> wishesTold = new TreeSet<>();
@@ -42,10 +46,11 @@ final class PeerLink extends Outlet {
     private int aliases;
     private int peerAliases;
 
-    PeerLink(int number, NodeId peer, LinkRole role, int unsentLimitBytes) {
+    PeerLink(int number, NodeId peer, LinkRole role, boolean older, int unsentLimitBytes) {
         this.number = number;
         this.peer = peer;
         this.role = role;
+        this.older = older;
         this.unsentLimitBytes = unsentLimitBytes;
     }
 

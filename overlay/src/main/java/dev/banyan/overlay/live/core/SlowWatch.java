@@ -61,7 +61,7 @@ final class SlowWatch {
             }
             if (still < graceNanos(channel.link.height)) {
                 waiting = true;
-            } else if (isBlocking(channel)) {
+            } else if (stream.topic.isBlockedThrough(channel.link.number)) {
                 allWaitFor(channel.link.peer, channel.out, still);
             } else {
                 demote(channel, still);
@@ -90,11 +90,6 @@ final class SlowWatch {
                 && least != Extent.NOBODY
                 && stands(least, channel.watchedLeast, channel.stream);
         return cursorStands || extentStands;
-    }
-
-    private static boolean isBlocking(Channel channel) {
-        SubscriberCount audience = channel.stream.topic.children.get(channel.link.number);
-        return audience != null && audience.blocking();
     }
 
     private void demote(Channel channel, long stillNanos) {

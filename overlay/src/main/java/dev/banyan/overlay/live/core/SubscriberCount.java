@@ -3,6 +3,7 @@ package dev.banyan.overlay.live.core;
 /**
  * How many members of a subtree subscribe to a topic.
  *
+ * @param topic its name, or the {@link TopicFilter#key} of a pattern
  * @param members 0: nobody any more
  * @param blocking some of them want the publishers to wait for them, however long
  */

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.List;
+
 /** The local subscriptions: where they begin in each stream, and what they are told. */
 final class Subscribers {
     private final LiveState state;
@@ -10,7 +12,7 @@ final class Subscribers {
 
     void subscribed(long number, String name, StartAt start, SlowPolicy policy) {
         if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
-            state.refuse("subscription to " + name, "subscription-limit");
+            state.refuse("subscription to " + TopicFilter.display(name), "subscription-limit");
             fail(
                     number,
                     "this node has reached its limit of " + state.settings.subscriptionLimit()
@@ -29,6 +31,14 @@ final class Subscribers {
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
+        for (TopicState covered : topic.covered()) {
+            attach(subscription, covered);
+        }
+    }
+
+    private void attach(SubscriptionState subscription, TopicState topic) {
+        topic.subscriptions.put(subscription.number, subscription);
+        state.touch(topic);
         for (StreamState stream : topic.streams.values()) {
             if (stream.held) {
                 begin(subscription, stream, stream.last, false);
@@ -36,6 +46,14 @@ final class Subscribers {
                 subscription.awaits(stream);
             }
             state.touch(stream);
+        }
+    }
+
+    /** Ends the local subscriptions to a pattern with a failure. */
+    void failAll(TopicState pattern, String reason) {
+        for (long number : List.copyOf(pattern.subscriptions.keySet())) {
+            unsubscribed(number);
+            fail(number, reason);
         }
     }
 
@@ -50,6 +68,11 @@ final class Subscribers {
         }
         subscription.topic.subscriptions.remove(number);
         state.touch(subscription.topic);
+        for (TopicState match : subscription.topic.matches) {
+            match.subscriptions.remove(number);
+            state.touch(match);
+            match.streams.values().forEach(state::touch);
+        }
         for (Cursor cursor : subscription.cursors.values()) {
             cursor.close();
             cursor.stream.subscribers.remove(cursor);
@@ -131,7 +154,8 @@ final class Subscribers {
     void synced(TopicState topic) {
         topic.synced = true;
         for (SubscriptionState subscription : topic.subscriptions.values()) {
-            if (!subscription.ready) {
+            // A subscription to a pattern waits for the pattern, not for one of its topics.
+            if (!subscription.ready && subscription.topic == topic) {
                 subscription.ready = true;
                 state.emit(new LiveEffect.SubscriptionReady(subscription.number));
             }

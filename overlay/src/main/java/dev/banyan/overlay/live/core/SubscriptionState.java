@@ -3,7 +3,7 @@ package dev.banyan.overlay.live.core;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A local subscription to a topic. */
+/** A local subscription to a topic or a pattern. */
 final class SubscriptionState extends Outlet {
     final long number;
     final TopicState topic;

@@ -1,13 +1,33 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** A topic at this node: its streams, and who wants it. */
+/**
+ * A topic at this node: its streams, and who wants it. A pattern is tracked in the same way, under its
+ * {@link TopicFilter#key}; it has no streams and no parents of its own.
+ */
 final class TopicState {
     final String name;
+
+    /** Null for a topic. */
+    final @Nullable TopicFilter filter;
+
+    /** For a topic that has streams, the patterns that match it. */
+    final List<TopicState> patterns = new ArrayList<>(0);
+
+    /** For a pattern, the matching topics that have streams. */
+    final LinkedHashSet<TopicState> matches = new LinkedHashSet<>();
+
     final TreeMap<StreamId, StreamState> streams = new TreeMap<>();
+
+    /** Includes the subscriptions to {@link #patterns}. */
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     /** Children by link, with the members below them that subscribe. */
     final TreeMap<Integer, SubscriberCount> children = new TreeMap<>();
@@ -18,6 +38,31 @@ final class TopicState {
 
     TopicState(String name) {
         this.name = name;
+        this.filter = TopicFilter.ofKey(name);
+    }
+
+    boolean isPattern() {
+        return filter != null;
+    }
+
+    /** Whether this is a pattern that matches the name. */
+    boolean matches(String topic) {
+        return filter != null && filter.matches(topic);
+    }
+
+    /** The topics whose streams a subscriber of this topic or pattern receives. */
+    Collection<TopicState> covered() {
+        return isPattern() ? matches : List.of(this);
+    }
+
+    /** Whether a stream that becomes known now was opened after the topic, or a matching pattern, was synchronized. */
+    boolean knowsEarlierStreams() {
+        for (TopicState pattern : patterns) {
+            if (pattern.synced) {
+                return true;
+            }
+        }
+        return synced;
     }
 
     boolean isWantedHere() {
@@ -26,23 +71,57 @@ final class TopicState {
 
     /** Whether this node, or a neighbour other than the one on that link, wants the topic. */
     boolean isWantedBesides(int link) {
-        return isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link);
+        if (isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link)) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWantedBesides(link)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether anybody wants the topic, as far as this node knows. */
     boolean isWanted() {
-        return isWantedHere() || !children.isEmpty() || !parents.isEmpty();
+        if (isWantedHere() || !children.isEmpty() || !parents.isEmpty()) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWanted()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isWantedThrough(int link) {
-        return children.containsKey(link) || parents.contains(link);
+        if (children.containsKey(link) || parents.contains(link)) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWantedThrough(link)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a subscriber at or below that child wants the publishers to wait for it. */
+    boolean isBlockedThrough(int link) {
+        SubscriberCount audience = children.get(link);
+        return (audience != null && audience.blocking())
+                || patterns.stream().anyMatch(pattern -> pattern.isBlockedThrough(link));
     }
 
     private static boolean anyOther(Set<Integer> links, int link) {
         return links.size() > (links.contains(link) ? 1 : 0);
     }
 
-    /** This node and all below it. */
+    /**
+     * This node and all below it. The patterns of children are not added, because they may overlap: a member reports the
+     * topic itself as soon as it knows one of its streams.
+     */
     SubscriberCount audience() {
         int members = isWantedHere() ? 1 : 0;
         boolean blocking = false;

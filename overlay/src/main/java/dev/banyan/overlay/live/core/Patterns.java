@@ -1,0 +1,63 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/**
+ * Links the patterns that this node knows to the topics that they match.
+ *
+ * <p>A topic is linked only while it has streams here. During that time the local subscriptions to its patterns are
+ * also subscriptions to the topic, so the node reports itself as one subscriber of the topic however many of its
+ * patterns match. Names are compared when a pattern or a topic's first stream appears, never for a message.
+ */
+final class Patterns {
+    private final LiveState state;
+
+    /** A subset of the node's topics, and therefore bounded by the topic limit. */
+    private final LinkedHashSet<TopicState> known = new LinkedHashSet<>();
+
+    Patterns(LiveState state) {
+        this.state = state;
+    }
+
+    /** Returns a copy of the known patterns. */
+    List<TopicState> all() {
+        return List.copyOf(known);
+    }
+
+    void added(TopicState pattern) {
+        known.add(pattern);
+        for (TopicState topic : state.topics.values()) {
+            if (!topic.streams.isEmpty()) {
+                linkIfMatching(pattern, topic);
+            }
+        }
+    }
+
+    /** Nobody wants the pattern any more. */
+    void removed(TopicState pattern) {
+        known.remove(pattern);
+        pattern.matches.forEach(topic -> topic.patterns.remove(pattern));
+    }
+
+    void firstStreamAdded(TopicState topic) {
+        known.forEach(pattern -> linkIfMatching(pattern, topic));
+    }
+
+    void lastStreamRemoved(TopicState topic) {
+        for (TopicState pattern : topic.patterns) {
+            pattern.matches.remove(topic);
+            pattern.subscriptions.keySet().forEach(topic.subscriptions::remove);
+        }
+        topic.patterns.clear();
+    }
+
+    private void linkIfMatching(TopicState pattern, TopicState topic) {
+        if (pattern.matches(topic.name)) {
+            pattern.matches.add(topic);
+            topic.patterns.add(pattern);
+            topic.subscriptions.putAll(pattern.subscriptions);
+            state.touch(topic);
+        }
+    }
+}

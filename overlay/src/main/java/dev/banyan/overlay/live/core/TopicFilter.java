@@ -1,0 +1,93 @@
+package dev.banyan.overlay.live.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated pattern of topic names, with the wildcards of NATS. Names and patterns are split into tokens at dots.
+ * {@code *} matches one token, and a final {@code >} matches one or more. Immutable.
+ *
+ * <p>A subscription to a pattern is tracked and reported like one to a topic, under the pattern's {@link #key}.
+ *
+ * @param text the pattern as the application wrote it
+ */
+public record TopicFilter(String text) {
+    /** A control character, so that no key equals a topic name. It is never sent. */
+    private static final String KEY_PREFIX = "\0";
+
+    private static final String ONE = "*";
+    private static final String REST = ">";
+
+    /**
+     * Validates a pattern.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message says why
+     */
+    public TopicFilter {
+        StreamId.checkedTopic(text);
+        String[] tokens = text.split("\\.", -1);
+        for (int i = 0; i < tokens.length; i++) {
+            check(tokens[i], i == tokens.length - 1);
+        }
+    }
+
+    private static void check(String token, boolean isLast) {
+        if (token.isEmpty()) {
+            throw new IllegalArgumentException("it has an empty token; remove the leading, trailing or repeated dot");
+        }
+        if (token.equals(REST) && !isLast) {
+            throw new IllegalArgumentException("'>' must be the last token; use '*' to match one token");
+        }
+        if (token.length() > 1 && (token.contains(ONE) || token.contains(REST))) {
+            throw new IllegalArgumentException("the token '" + token
+                    + "' contains a wildcard; '*' and '>' must stand alone between dots, as in 'prices.*'");
+        }
+        // Taken literally, these would match nothing that the user has in mind, and no error would say so.
+        for (String level : token.split("/", -1)) {
+            if (level.equals("#") || level.equals("+")) {
+                throw new IllegalArgumentException("'" + level
+                        + "' is not a wildcard here; separate tokens with dots, and use '*' for one token"
+                        + " or a final '>' for one or more");
+            }
+        }
+    }
+
+    /** Returns the pattern that a key stands for, or null if the key is a topic name. */
+    public static @Nullable TopicFilter ofKey(String key) {
+        return key.startsWith(KEY_PREFIX) ? new TopicFilter(key.substring(KEY_PREFIX.length())) : null;
+    }
+
+    /** Returns a topic name or a pattern's key as it appears in a message to the user. */
+    static String display(String key) {
+        return key.startsWith(KEY_PREFIX) ? key.substring(KEY_PREFIX.length()) : key;
+    }
+
+    /** Returns the string that takes the place of a topic name in subscriptions and in {@link SubscriberCount}. */
+    public String key() {
+        return KEY_PREFIX + text;
+    }
+
+    /** Returns whether a topic matches. Wildcards in its name are ordinary characters, and its tokens may be empty. */
+    public boolean matches(String topic) {
+        int at = 0;
+        int topicAt = 0;
+        while (at <= text.length() && topicAt <= topic.length()) {
+            if (text.startsWith(REST, at)) {
+                return true;
+            }
+            int length = tokenLength(text, at);
+            int topicLength = tokenLength(topic, topicAt);
+            if (!text.startsWith(ONE, at)
+                    && (length != topicLength || !text.regionMatches(at, topic, topicAt, length))) {
+                return false;
+            }
+            at += length + 1;
+            topicAt += topicLength + 1;
+        }
+        return at > text.length() && topicAt > topic.length();
+    }
+
+    private static int tokenLength(String name, int from) {
+        int dot = name.indexOf('.', from);
+        return (dot < 0 ? name.length() : dot) - from;
+    }
+}
