@@ -1,7 +1,59 @@
 package dev.banyan.overlay;
 
-/** The topics of a group whose names match a pattern; see {@link Group#topics}. */
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * The topics of a group whose names match a pattern; see {@link Group#topics}. Thread-safe.
+ *
+ * <pre>{@code
+ * group.topics("prices.>", TopicCodec.text())
+ *         .onMessage((topic, message) -> System.out.println(topic + ": " + message.value()));
+ * }</pre>
+ *
+ * <p>A subscription has the guarantees of a subscription to each matching {@link Topic}. Once it is
+ * {@linkplain Subscription#ready ready}, it receives topics that are created later from their first message. There is
+ * no order between topics. All of them share one buffer and one {@link SlowPolicy}.
+ *
+ * <p>The subscription fails if a member between this node and the root of the group's tree runs a version without
+ * wildcard subscriptions, or has no room for the pattern within {@code banyan.live.topic-limit}.
+ *
+ * @param <T> the type of the message values
+ */
 public interface TopicPattern<T> {
     /** Returns the pattern. */
     String pattern();
+
+    /**
+     * Returns a source that opens a subscription on each materialization. It buffers, completes and fails as described
+     * for {@link Topic#subscribe(SubscribeOptions)}.
+     *
+     * @throws OverlayException if the options start at a message number above 1, since topics do not share numbers
+     */
+    Source<TopicDelivery<T>, Subscription> subscribe(SubscribeOptions options);
+
+    /**
+     * Subscribes with a callback, which is called as described for {@link Topic#listen}.
+     *
+     * @throws OverlayException if the options start at a message number above 1, since topics do not share numbers
+     */
+    Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener);
+
+    /**
+     * Subscribes to new messages with a callback that takes the topic's name and the message. Logs a warning if
+     * messages are missing.
+     */
+    Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage);
+
+    /**
+     * Subscribes with one callback for messages and one for gaps. Both take the topic's name first, and are called in
+     * the order of delivery, as described for {@link Topic#listen}.
+     *
+     * @throws OverlayException if the options start at a message number above 1, since topics do not share numbers
+     */
+    Subscription onMessage(
+            SubscribeOptions options,
+            BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
+            BiConsumer<? super String, ? super Delivery.Gap<T>> onGap);
 }

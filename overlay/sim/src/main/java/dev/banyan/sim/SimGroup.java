@@ -326,6 +326,11 @@ public final class SimGroup {
         simulation.command(index, new SimLive.Command.Pace(number, bytesPerSecond));
     }
 
+    /** Ends a subscription, now. */
+    public void unsubscribe(int index, long number) {
+        simulation.command(index, new SimLive.Command.Unsubscribe(number));
+    }
+
     /** Asks a node to leave gracefully. */
     public void leave(int index) {
         node(index).ifPresent(node -> {

@@ -36,6 +36,9 @@ public final class SimLive {
          * @param bytesPerSecond 0: nothing; {@link Long#MAX_VALUE}: all there is
          */
         record Pace(long number, long bytesPerSecond) implements Command {}
+
+        /** Ends a subscription. */
+        record Unsubscribe(long number) implements Command {}
     }
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -56,20 +59,19 @@ public final class SimLive {
     private final Runner runner = new Runner();
     private long turns;
     private long lastHandle;
+    private long receivedBytes;
     private boolean turnComes;
     private boolean leaving;
 
     private static final class App {
         final SimSubscriber subscriber;
-        final String topic;
         long bytesPerSecond = Long.MAX_VALUE;
         long workedOff;
         long waiting;
         boolean working;
 
-        App(SimSubscriber subscriber, String topic) {
+        App(SimSubscriber subscriber) {
             this.subscriber = subscriber;
-            this.topic = topic;
         }
     }
 
@@ -109,11 +111,16 @@ public final class SimLive {
     /** Whether an application here subscribes to the topic and is ready. */
     boolean isReadyFor(String topic) {
         for (App app : apps.values()) {
-            if (app.topic.equals(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
+            if (app.subscriber.covers(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Bytes of streams that have arrived over links. */
+    public long receivedBytes() {
+        return receivedBytes;
     }
 
     /** The application that publishes that stream. */
@@ -147,6 +154,7 @@ public final class SimLive {
         if (message instanceof SimWire.Live live) {
             tell((core, now) -> core.frameReceived(now, link, live.frame()));
         } else if (message instanceof SimWire.LiveData data) {
+            receivedBytes += data.bytes();
             long handle = ++lastHandle;
             handles.put(handle, data);
             streams().add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
@@ -198,10 +206,13 @@ public final class SimLive {
                 write(publisher);
             }
         } else if (command instanceof Command.Subscribe subscribe) {
-            apps.put(subscribe.number(), new App(new SimSubscriber(subscribe.number(), book), subscribe.topic()));
+            apps.put(subscribe.number(), new App(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
             tell((core, now) ->
                     core.subscribed(now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
             tell((core, now) -> core.granted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
+        } else if (command instanceof Command.Unsubscribe unsubscribe) {
+            apps.remove(unsubscribe.number());
+            tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
         } else if (command instanceof Command.Pace pace) {
             App app = apps.get(pace.number());
             if (app != null) {

@@ -4,11 +4,13 @@ import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An application that subscribes on a simulated node. It checks as it reads: what it gets of a stream is contiguous from its begin or
@@ -51,6 +53,8 @@ public final class SimSubscriber {
     }
 
     final long number;
+    private final String key;
+    private final @Nullable TopicFilter pattern;
     private final StreamBook book;
     private final TreeMap<StreamId, Reading> readings = new TreeMap<>();
     private Optional<String> wrong = Optional.empty();
@@ -59,9 +63,17 @@ public final class SimSubscriber {
     private boolean cut;
     private long takenBytes;
 
-    SimSubscriber(long number, StreamBook book) {
+    /** @param key the name of a topic, or the key of a pattern */
+    SimSubscriber(long number, String key, StreamBook book) {
         this.number = number;
+        this.key = key;
+        this.pattern = TopicFilter.ofKey(key);
         this.book = book;
+    }
+
+    /** Whether it subscribes to that topic, by name or by a pattern. */
+    public boolean covers(String topic) {
+        return pattern == null ? key.equals(topic) : pattern.matches(topic);
     }
 
     /** How far each stream has been read. */
@@ -107,6 +119,9 @@ public final class SimSubscriber {
     }
 
     void started(LiveEffect.StreamStarted start) {
+        if (!covers(start.stream().topic())) {
+            fail(start.stream(), "was not subscribed to");
+        }
         Reading known = readings.get(start.stream());
         boolean goesOn = start.fromNumber() == LiveEffect.StreamStarted.GO_ON;
         if (known != null && !goesOn) {

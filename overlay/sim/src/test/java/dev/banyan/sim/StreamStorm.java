@@ -45,9 +45,22 @@ final class StreamStorm {
     private final Map<Integer, Integer> publishers = new TreeMap<>();
     private final Map<Integer, Integer> subscriptions = new TreeMap<>();
     private final List<SimPartition> partitions = new ArrayList<>();
+    private final List<String> topics;
+    private final List<String> subscribable;
+
+    /** For each stream, the subscribers that were ready when it was opened. */
+    private final Map<StreamId, List<SimSubscriber>> readyBefore = new TreeMap<>();
+
     private int indexes;
 
     StreamStorm(long seed, SimGroup group) {
+        this(seed, group, TOPICS, TOPICS);
+    }
+
+    /** @param subscribable names of topics and keys of patterns */
+    StreamStorm(long seed, SimGroup group, List<String> topics, List<String> subscribable) {
+        this.topics = topics;
+        this.subscribable = subscribable;
         this.group = group;
         this.simulation = group.simulation();
         this.random = new SplittableRandom(seed * 31);
@@ -86,14 +99,21 @@ final class StreamStorm {
         };
         SlowPolicy[] policies = SlowPolicy.values();
         SlowPolicy policy = policies[random.nextInt(policies.length)];
-        group.subscribe(index, number, TOPICS.get(random.nextInt(TOPICS.size())), start, policy);
+        group.subscribe(index, number, subscribable.get(random.nextInt(subscribable.size())), start, policy);
     }
 
     private void openPublisher() {
         if (streams.size() < PUBLISHERS_MAX) {
             int index = anyAlive();
             int number = publishers.merge(index, 1, Integer::sum);
-            streams.add(group.openPublisher(index, TOPICS.get(random.nextInt(TOPICS.size())), number));
+            StreamId stream = group.openPublisher(index, topics.get(random.nextInt(topics.size())), number);
+            streams.add(stream);
+            readyBefore.put(
+                    stream,
+                    group.alive().stream()
+                            .flatMap(node -> node.live().subscribers().stream())
+                            .filter(subscriber -> subscriber.readySinceNanos() >= 0)
+                            .toList());
         }
     }
 
@@ -257,6 +277,7 @@ final class StreamStorm {
                             .readings()
                             .forEach((stream, reading) ->
                                     lacksOf(node, stream, reading).ifPresent(lacking::add));
+                    lacking.addAll(neverStarted(node, subscriber));
                 }
             }
         }
@@ -267,6 +288,27 @@ final class StreamStorm {
                     .filter(publisher -> publisher.failure().isEmpty())
                     .ifPresent(publisher -> lacking.add(stream + ": " + publisher.waitingBytes() + " bytes wait, "
                             + publisher.receipts().size() + " of " + publisher.receiptsAsked() + " receipts"));
+        }
+        return lacking;
+    }
+
+    /** A subscriber becomes ready, reads every open stream that it covers, and skips nothing of those that came later. */
+    private List<String> neverStarted(SimNode node, SimSubscriber subscriber) {
+        List<String> lacking = new ArrayList<>();
+        if (subscriber.readySinceNanos() < 0) {
+            lacking.add(node.id() + " is not ready");
+        }
+        for (StreamId stream : streams) {
+            SimSubscriber.Reading reading = subscriber.readings().get(stream);
+            boolean goesOn = group.node(stream.publisher()).isPresent() && !closed.contains(stream);
+            if (reading == null && goesOn && subscriber.covers(stream.topic())) {
+                lacking.add(node.id() + " has nothing of " + stream);
+            }
+            if (reading != null
+                    && reading.first() > 1
+                    && readyBefore.getOrDefault(stream, List.of()).contains(subscriber)) {
+                lacking.add(node.id() + " began " + stream + " at " + reading.first());
+            }
         }
         return lacking;
     }

@@ -54,6 +54,7 @@ final class Reception<T> {
 
     private final ArrayDeque<Delivery<T>> told = new ArrayDeque<>();
     private @Nullable Reading current;
+    private String topic = "";
     private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
@@ -81,6 +82,11 @@ final class Reception<T> {
     /** Bytes that are kept of messages that have come in part. */
     long unfinishedBytes() {
         return unfinished.heldBytes();
+    }
+
+    /** The topic of the stream that was last told of, and so of all that {@link #next} returns until more is told. */
+    String topic() {
+        return topic;
     }
 
     /** Whether nothing more will be told. */
@@ -173,6 +179,7 @@ final class Reception<T> {
     }
 
     void started(StreamId stream, StreamPosition at, long fromNumber) {
+        topic = stream.topic();
         Reading known = readings.get(stream);
         Reading reading = known == null ? new Reading(stream, new MessageReader(unfinished)) : known;
         readings.put(stream, reading);
@@ -185,6 +192,7 @@ final class Reception<T> {
 
     /** @param bytes in an array; belongs to this */
     void delivered(StreamId stream, ByteBuf bytes) {
+        topic = stream.topic();
         Reading reading = readings.get(stream);
         if (reading == null || reading.ended) {
             workedOffBytes += bytes.readableBytes();
@@ -196,6 +204,7 @@ final class Reception<T> {
     }
 
     void gap(StreamId stream, StreamPosition resume, GapReason reason) {
+        topic = stream.topic();
         Reading reading = readings.get(stream);
         if (reading != null) {
             goOn(
@@ -214,6 +223,7 @@ final class Reception<T> {
     }
 
     void ended(StreamId stream, EndCause cause) {
+        topic = stream.topic();
         Reading reading = readings.get(stream);
         if (reading == null || reading.ended) {
             return;

@@ -42,7 +42,7 @@ final class SubscriptionReader<T> {
     /** Subscribes. */
     void open(SubscribeOptions options) {
         incoming =
-                wiring.streams().subscribe(wiring.topic(), start(options.start()), policy(options.slowPolicy()), inbox);
+                wiring.streams().subscribe(wiring.key(), start(options.start()), policy(options.slowPolicy()), inbox);
         grant();
     }
 
@@ -88,6 +88,7 @@ final class SubscriptionReader<T> {
             Inbox.Event event = inbox.poll();
             if (event != null) {
                 event.tell(reception);
+                wiring.topicListener().accept(reception.topic());
             } else if (inbox.sleep()) {
                 return null;
             }

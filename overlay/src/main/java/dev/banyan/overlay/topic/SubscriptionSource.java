@@ -1,125 +1,17 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
-import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.ActorAttributes;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.SourceShape;
-import org.apache.pekko.stream.Supervision;
-import org.apache.pekko.stream.stage.AbstractGraphStageWithMaterializedValue;
-import org.apache.pekko.stream.stage.AbstractOutHandler;
-import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStageLogic;
 
-/** A subscription as a source, read on the stream's own thread. */
-final class SubscriptionSource<T>
-        extends AbstractGraphStageWithMaterializedValue<SourceShape<Delivery<T>>, Subscription> {
-    private final Outlet<Delivery<T>> out = Outlet.create("Subscription.out");
-    private final SourceShape<Delivery<T>> shape = SourceShape.of(out);
-    private final TopicWiring wiring;
-    private final TopicCodec<T> codec;
-    private final SubscribeOptions options;
-
+/** A subscription to one topic as a source. */
+final class SubscriptionSource<T> extends SubscriptionStage<T, Delivery<T>> {
     SubscriptionSource(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options) {
-        this.wiring = wiring;
-        this.codec = codec;
-        this.options = options;
+        super(wiring, codec, options);
     }
 
     @Override
-    public SourceShape<Delivery<T>> shape() {
-        return shape;
-    }
-
-    @Override
-    public Pair<GraphStageLogic, Subscription> createLogicAndMaterializedValuePair(Attributes attributes) {
-        Logic logic = new Logic(attributes);
-        return Pair.create(logic, logic);
-    }
-
-    /** As the stages of Pekko decide about what a user's function throws. */
-    private static boolean goesOn(Attributes attributes, OverlayException undecodable) {
-        return attributes
-                .getAttribute(ActorAttributes.SupervisionStrategy.class)
-                .map(strategy -> strategy.decider().apply(undecodable) != Supervision.stop())
-                .orElse(false);
-    }
-
-    private final class Logic extends GraphStageLogic implements Subscription {
-        private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
-        private final AsyncCallback<NotUsed> end = createAsyncCallback(unused -> completeStage());
-        private final CompletableFuture<Done> ended = new CompletableFuture<>();
-        private final SubscriptionReader<T> reader;
-
-        Logic(Attributes attributes) {
-            super(shape);
-            this.reader = new SubscriptionReader<>(
-                    wiring,
-                    codec,
-                    undecodable -> goesOn(attributes, undecodable),
-                    () -> work.invoke(NotUsed.getInstance()));
-            setHandler(out, new AbstractOutHandler() {
-                @Override
-                public void onPull() {
-                    work();
-                }
-            });
-        }
-
-        @Override
-        public CompletionStage<Done> ready() {
-            return reader.whenReady();
-        }
-
-        @Override
-        public CompletionStage<Done> ended() {
-            return ended;
-        }
-
-        @Override
-        public void cancel() {
-            end.invoke(NotUsed.getInstance());
-        }
-
-        @Override
-        public void preStart() {
-            reader.open(options);
-        }
-
-        @Override
-        public void postStop() {
-            reader.close();
-            ended.completeAsync(Done::getInstance, wiring.runtime().callbacks());
-        }
-
-        private void work() {
-            while (isAvailable(out) && !isClosed(out)) {
-                Delivery<T> next;
-                try {
-                    next = reader.next();
-                } catch (OverlayException e) {
-                    wiring.runtime().callbacks().execute(() -> ended.completeExceptionally(e));
-                    failStage(e);
-                    return;
-                }
-                if (next != null) {
-                    push(out, next);
-                } else {
-                    if (reader.isClosed()) {
-                        completeStage();
-                    }
-                    return;
-                }
-            }
-        }
+    Delivery<T> element(String topic, Delivery<T> delivery) {
+        return delivery;
     }
 }

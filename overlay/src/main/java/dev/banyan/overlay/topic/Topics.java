@@ -7,6 +7,7 @@ import dev.banyan.overlay.TopicPattern;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -84,8 +85,20 @@ public final class Topics {
         return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees), codec);
     }
 
-    /** Returns a handle for the topics whose names match a pattern. */
+    /**
+     * Returns a handle for the topics whose names match a pattern.
+     *
+     * @throws OverlayException if the pattern is invalid
+     */
     public <T> TopicPattern<T> matching(String pattern, TopicCodec<T> codec) {
-        throw new UnsupportedOperationException("wildcards are not implemented");
+        TopicFilter filter;
+        try {
+            filter = new TopicFilter(pattern);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(
+                    "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
+        }
+        return new LivePattern<>(
+                new TopicWiring(pattern, streams, settings, runtime, addressees, filter.key(), name -> {}), codec);
     }
 }

@@ -1,0 +1,10 @@
+package dev.banyan.overlay;
+
+/**
+ * An element of a subscription to a {@link TopicPattern}.
+ *
+ * @param topic the name of the matching topic
+ * @param delivery a message, a gap or the end of a publisher on that topic
+ * @param <T> the type of the message values
+ */
+public record TopicDelivery<T>(String topic, Delivery<T> delivery) {}

@@ -1,0 +1,97 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.TopicPattern;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A topic pattern on live streams. */
+final class LivePattern<T> implements TopicPattern<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(LivePattern.class);
+
+    private final TopicWiring wiring;
+    private final TopicCodec<T> codec;
+
+    LivePattern(TopicWiring wiring, TopicCodec<T> codec) {
+        this.wiring = wiring;
+        this.codec = Objects.requireNonNull(codec, "codec");
+    }
+
+    @Override
+    public String pattern() {
+        return wiring.topic();
+    }
+
+    @Override
+    public Source<TopicDelivery<T>, Subscription> subscribe(SubscribeOptions options) {
+        return Source.fromGraph(new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options)) {
+            @Override
+            TopicDelivery<T> element(String topic, Delivery<T> delivery) {
+                return new TopicDelivery<>(topic, delivery);
+            }
+        });
+    }
+
+    @Override
+    public Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return start(options, (topic, delivery) -> listener.accept(new TopicDelivery<>(topic, delivery)));
+    }
+
+    @Override
+    public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
+        // One log for all topics, so that the limit on warnings does not grow with their number.
+        AtomicReference<String> gapTopic = new AtomicReference<>(pattern());
+        GapLog gaps = new GapLog(
+                pattern(), wiring.runtime().nanoClock(), warning -> LOG.warn("{}: {}", gapTopic.get(), warning));
+        return onMessage(SubscribeOptions.latest(), onMessage, (topic, gap) -> {
+            gapTopic.set(topic);
+            gaps.accept(gap);
+        });
+    }
+
+    @Override
+    public Subscription onMessage(
+            SubscribeOptions options,
+            BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
+            BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
+        Objects.requireNonNull(onMessage, "onMessage");
+        Objects.requireNonNull(onGap, "onGap");
+        return start(options, (topic, delivery) -> {
+            if (delivery instanceof Delivery.Message<T> message) {
+                onMessage.accept(topic, message);
+            } else if (delivery instanceof Delivery.Gap<T> gap) {
+                onGap.accept(topic, gap);
+            }
+        });
+    }
+
+    private Subscription start(SubscribeOptions options, BiConsumer<String, Delivery<T>> listener) {
+        AtomicReference<String> topic = new AtomicReference<>(pattern());
+        return ListenerSubscription.start(
+                wiring.withTopicListener(topic::set),
+                codec,
+                checked(options),
+                delivery -> listener.accept(Objects.requireNonNull(topic.get()), delivery));
+    }
+
+    /** A number taken from one topic would silently skip messages of the others. */
+    private SubscribeOptions checked(SubscribeOptions options) {
+        if (options.start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
+            throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()
+                    + ": each publisher of each topic has its own numbers; use SubscribeOptions.from(1) and skip the"
+                    + " messages that you have processed, or subscribe to each topic by name");
+        }
+        return options;
+    }
+}
