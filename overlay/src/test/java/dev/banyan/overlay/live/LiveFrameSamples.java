@@ -11,6 +11,7 @@ import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.SubscriberCount;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicInterest;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
@@ -56,6 +57,19 @@ final class LiveFrameSamples {
                 new LiveFrame.Interest(
                         List.of(new TopicInterest("a", true), new TopicInterest(LONG_STREAM.topic(), false))),
                 new LiveFrame.TopicSynced("some topic"),
+                new LiveFrame.PatternSynced(new TopicFilter("prices.*")),
+                new LiveFrame.PatternRefused(new TopicFilter(">"), NODE, LiveFrame.PatternRefused.Cause.OLDER_VERSION),
+                new LiveFrame.PatternRefused(
+                        new TopicFilter(LONG_STREAM.topic()), LONG_NODE, LiveFrame.PatternRefused.Cause.TOPIC_LIMIT),
+                new LiveFrame.Report(
+                        0,
+                        List.of(),
+                        List.of(
+                                new SubscriberCount("prices.*", 1, true),
+                                new SubscriberCount(new TopicFilter("prices.*").key(), 2, false),
+                                new SubscriberCount(new TopicFilter(LONG_STREAM.topic()).key(), 3, true)),
+                        List.of(),
+                        List.of()),
                 new LiveFrame.Report(0, List.of(), List.of(), List.of(), List.of()),
                 report(),
                 new LiveFrame.Floors(new RootTerm(NODE, 1), List.of()),
