@@ -111,7 +111,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             names = "--warm-up",
             paramLabel = "TIME",
             converter = SecondsConverter.class,
-            description = "Warm-up time of new JVMs; with --tuned, later warm-ups last at most 3s"
+            description = "Warm-up time of new JVMs; later warm-ups last at most 3s"
                     + " (default: 15s; with --first-warm-up: 3s).")
     private @Nullable Duration warmUp;
 
@@ -127,8 +127,13 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
     @Option(
             names = "--tuned",
             description =
-                    "Give all JVMs the options and the class archive of 'banyan node', and keep them for all rounds. By default, every round starts new JVMs with default options.")
+                    "Give all JVMs the options and the class archive of 'banyan node', and not the default options of an application.")
     private boolean tuned;
+
+    @Option(
+            names = "--restart",
+            description = "Start new JVMs for every round, so that each round measures a start and the first minute.")
+    private boolean restart;
 
     @Option(
             names = "--link-rate",
@@ -151,7 +156,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                 rounds,
                 warmUps(),
                 seconds(seconds),
-                new Conditions(tuned, Optional.ofNullable(linkRate).map(BitRate::parse)));
+                new Conditions(tuned, restart, Optional.ofNullable(linkRate).map(BitRate::parse)));
     }
 
     private int window() {
@@ -175,7 +180,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
                         .toMillis()
                 / MILLIS;
         double turn = warmUps.later().plus(options.window()).toMillis() / MILLIS + TURN_SECONDS;
-        int starts = options.conditions().tuned() ? 1 : options.rounds();
+        int starts = options.conditions().restarts() ? options.rounds() : 1;
         return seconds(options.contestants().size() * (starts * (START_SECONDS + first) + options.rounds() * turn));
     }
 

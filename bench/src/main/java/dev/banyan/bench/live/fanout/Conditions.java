@@ -6,11 +6,12 @@ import java.util.Optional;
 /**
  * The environment in which all contestants run.
  *
- * @param tuned whether the JVMs get the options and the class archive of {@code banyan node}, and live through all rounds. Otherwise every round starts
- *     new JVMs with default options, as an application has them
+ * @param tuned whether the JVMs get the options and the class archive of {@code banyan node}, and not the default options that
+ *     an application has
+ * @param restarts whether every round starts new JVMs; otherwise they run until the last round
  * @param linkRate the bandwidth of each process in both directions, in a network namespace of its own; empty for the loopback interface
  */
-public record Conditions(boolean tuned, Optional<BitRate> linkRate) {
+public record Conditions(boolean tuned, boolean restarts, Optional<BitRate> linkRate) {
     /** Default JVM options on the loopback interface. */
-    public static final Conditions PLAIN = new Conditions(false, Optional.empty());
+    public static final Conditions PLAIN = new Conditions(false, false, Optional.empty());
 }

@@ -95,7 +95,7 @@ public final class FanoutBench {
         try {
             FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new Crew(absent, options, hosts))
                     .turn();
-            if (!options.conditions().tuned()) {
+            if (options.conditions().restarts()) {
                 stop(contestant);
             }
             return turn;
