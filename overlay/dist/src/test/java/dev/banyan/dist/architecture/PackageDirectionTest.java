@@ -505,7 +505,14 @@ class PackageDirectionTest {
                 Part.of("bench.live", "server.cli", "tree.config"),
                 Part.of("bench.live.member", "overlay", "bench.live", "tree.config"),
                 Part.of("bench.live.relay", "bench.live", "bench.live.member"),
-                Part.of("bench.live.fanout", "overlay", "bench.live", "bench.live.member"),
+                Part.of(
+                        "bench.live.fanout",
+                        "overlay",
+                        "bench.live",
+                        "bench.live.member",
+                        "bench.live.node",
+                        "bench.distribute",
+                        "tree.config"),
                 Part.of("bench.live.node", "overlay", "server.cli", "bench.live"),
                 Part.of("bench.live.repair", "overlay", "bench.live", "bench.live.member"),
                 Part.of("bench.live.overload", "overlay", "bench.live", "bench.live.member"));
