@@ -68,7 +68,8 @@ public final class AeronPeer implements Peer {
         if (seat.publishes()) {
             int control = freePort();
             publication = client.addExclusivePublication(
-                    "aeron:udp?control-mode=dynamic|control=" + seat.host() + ":" + control + "|fc=min,g:/" + seat.subscribers(),
+                    "aeron:udp?control-mode=dynamic|control=" + seat.host() + ":" + control + "|fc=min,g:/"
+                            + seat.subscribers(),
                     STREAM);
             return Wire.object().put("control", control);
         }
