@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Maps Spring's relaxed property names to the node's keys, which it takes from the library's defaults. */
 final class SettingKeys {
-    /** What a key holds. */
+    /** The type of a setting. */
     enum Kind {
         VALUE,
         LIST,
