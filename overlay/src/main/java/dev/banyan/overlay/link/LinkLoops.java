@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.tree.config.NonBlockingThread;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -7,6 +8,7 @@ import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -18,13 +20,30 @@ public final class LinkLoops {
 
     private LinkLoops() {}
 
+    private static final class LoopThread extends FastThreadLocalThread implements NonBlockingThread {
+        LoopThread(ThreadGroup group, Runnable task, String name) {
+            super(group, task, name);
+        }
+    }
+
+    private static final class LoopThreads extends DefaultThreadFactory {
+        LoopThreads(String name) {
+            super(name, true);
+        }
+
+        @Override
+        protected Thread newThread(Runnable task, String name) {
+            return new LoopThread(threadGroup, task, name);
+        }
+    }
+
     /**
      * Starts event loops for channels of {@code io.netty.channel.epoll} or {@code io.netty.channel.nio}.
      *
      * @param name begins the names of the threads, which are daemons
      */
     static EventLoopGroup start(int threads, String name, boolean epoll) {
-        ThreadFactory factory = new DefaultThreadFactory(name, true);
+        ThreadFactory factory = new LoopThreads(name);
         return NETTY_4_2 ? PromptLoops.start(threads, factory, epoll) : loopsOf41(threads, factory, epoll);
     }
 
