@@ -63,4 +63,37 @@ public interface Topic<T> {
     default Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
         throw new UnsupportedOperationException("Topic.listen is not implemented");
     }
+
+    /**
+     * Subscribes to new messages with a callback, and logs a warning if messages are missing. See {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
+     */
+    default Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
+        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
+
+    /**
+     * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at a time, as described for {@link #listen}. Only {@code listen} also reports the end of a publisher.
+     *
+     * <p>Messages that other members publish before the subscription is established may be skipped; see {@link Subscription#ready}.
+     */
+    default Subscription onMessage(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
+
+    /**
+     * Like {@link #onMessage(SubscribeOptions, Consumer, Consumer)}, but runs the codec and the callbacks on the group's event loop. This saves a thread hand-off, and so latency and CPU time.
+     *
+     * <p><b>The callbacks must not block and should return within microseconds.</b> While one runs, the event loop neither forwards messages nor serves other subscriptions, transfers or the tree, in this group or in others that share the loop. {@link SlowPolicy} does not protect them.
+     *
+     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. Banyan's blocking methods throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
+     */
+    default Subscription onMessageInEventLoop(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        throw new UnsupportedOperationException("Topic.onMessageInEventLoop is not implemented");
+    }
 }

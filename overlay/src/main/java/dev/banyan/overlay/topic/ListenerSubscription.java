@@ -4,16 +4,16 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A subscription that tells a listener. It has a thread while there is something to tell. */
+/** A subscription that calls a listener, either on the event loop or on a pooled thread that it holds while there are deliveries. */
 final class ListenerSubscription<T> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
 
@@ -21,22 +21,48 @@ final class ListenerSubscription<T> implements Subscription {
     private final Consumer<? super Delivery<T>> listener;
     private final SubscriptionReader<T> reader;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private final boolean inEventLoop;
     private volatile boolean cancelled;
 
     private ListenerSubscription(
-            TopicWiring wiring, TopicCodec<T> codec, Executor threads, Consumer<? super Delivery<T>> listener) {
+            TopicWiring wiring, TopicCodec<T> codec, boolean inEventLoop, Consumer<? super Delivery<T>> listener) {
         this.wiring = wiring;
-        this.listener = listener;
-        this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, () -> threads.execute(this::work));
+        this.listener = Objects.requireNonNull(listener, "listener");
+        this.inEventLoop = inEventLoop;
+        this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
     }
 
+    /** Subscribes a listener that may block. */
     static <T> Subscription start(
             TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
-        Executor threads = wiring.runtime().listeners();
-        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, threads, listener);
+        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, false, listener);
         subscription.reader.open(options);
-        threads.execute(subscription::work);
+        subscription.wake();
         return subscription;
+    }
+
+    /** Subscribes a listener that runs on the event loop. */
+    static <T> Subscription startInEventLoop(
+            TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
+        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, true, listener);
+        // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
+        // event loop out until the reader is open.
+        synchronized (subscription.reader) {
+            subscription.work();
+            subscription.reader.open(options);
+        }
+        return subscription;
+    }
+
+    /** Called by the event loop, or by a thread that cancels. */
+    private void wake() {
+        if (inEventLoop) {
+            synchronized (reader) {
+                work();
+            }
+        } else {
+            wiring.runtime().listeners().execute(this::work);
+        }
     }
 
     @Override
@@ -69,7 +95,7 @@ final class ListenerSubscription<T> implements Subscription {
                 }
             }
             end(null);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.warn(
                     "a subscription to topic {} ended because the subscription or its listener failed",
                     wiring.topic(),
@@ -78,7 +104,16 @@ final class ListenerSubscription<T> implements Subscription {
         }
     }
 
+    /** The application's stages never complete on the event loop. */
     private void end(@Nullable Throwable failure) {
+        if (inEventLoop) {
+            wiring.runtime().listeners().execute(() -> release(failure));
+        } else {
+            release(failure);
+        }
+    }
+
+    private void release(@Nullable Throwable failure) {
         reader.close();
         if (failure == null) {
             ended.complete(Done.getInstance());

@@ -7,11 +7,16 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A topic on live streams. */
 final class LiveTopic<T> implements Topic<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveTopic.class);
+
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
 
@@ -48,5 +53,42 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
         return ListenerSubscription.start(wiring, codec, options, listener);
+    }
+
+    @Override
+    public Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
+        return onMessage(
+                SubscribeOptions.latest(),
+                onMessage,
+                new GapLog(name(), wiring.runtime().nanoClock(), LOG::warn));
+    }
+
+    @Override
+    public Subscription onMessage(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        return listen(options, dispatch(onMessage, onGap));
+    }
+
+    @Override
+    public Subscription onMessageInEventLoop(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        return ListenerSubscription.startInEventLoop(wiring, codec, options, dispatch(onMessage, onGap));
+    }
+
+    private static <T> Consumer<Delivery<T>> dispatch(
+            Consumer<? super Delivery.Message<T>> onMessage, Consumer<? super Delivery.Gap<T>> onGap) {
+        Objects.requireNonNull(onMessage, "onMessage");
+        Objects.requireNonNull(onGap, "onGap");
+        return delivery -> {
+            if (delivery instanceof Delivery.Message<T> message) {
+                onMessage.accept(message);
+            } else if (delivery instanceof Delivery.Gap<T> gap) {
+                onGap.accept(gap);
+            }
+        };
     }
 }

@@ -9,15 +9,18 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.live.SubscriberListener;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,5 +155,75 @@ class ListenerSubscriptionTest {
         pumpUntil(() -> subscription.ended().toCompletableFuture().isDone());
         assertThat(failure(subscription)).hasMessageContaining("topic news").hasMessageContaining("there is no room");
         assertThat(subscription.ready().toCompletableFuture()).isCompletedExceptionally();
+    }
+
+    @Test
+    void anEventLoopListenerRunsOnTheDeliveringThreadAndMayPublish() {
+        Topic<String> topic = topic(TopicCodec.text(), "banyan.topic.subscriber-buffer = 4 KiB");
+        Publisher<String> publisher = topic.publisher();
+        Thread loop = Thread.currentThread();
+        topic.onMessageInEventLoop(
+                SubscribeOptions.latest(),
+                message -> {
+                    told.add(Thread.currentThread() == loop ? message.value() : "another thread");
+                    if (told.size() < 1000) {
+                        publisher.tryPublish("message " + told.size());
+                    }
+                },
+                told::add);
+
+        publisher.tryPublish("message 0");
+        for (int turn = 0; turn < 100_000 && told.size() < 1000; turn++) {
+            streams.pump();
+        }
+
+        assertThat(told)
+                .isEqualTo(
+                        IntStream.range(0, 1000).mapToObj(i -> "message " + i).toList());
+    }
+
+    @Test
+    void anEventLoopListenerThatThrowsEndsItsSubscriptionOnAnotherThread() {
+        Topic<String> topic = topic(TopicCodec.text());
+        Subscription subscription = topic.onMessageInEventLoop(
+                SubscribeOptions.latest(),
+                message -> {
+                    throw new IllegalStateException("no disk");
+                },
+                told::add);
+        CompletableFuture<Thread> endedOn = subscription
+                .ended()
+                .handle((done, failure) -> Thread.currentThread())
+                .toCompletableFuture();
+
+        topic.publisher().tryPublish("one");
+        pumpUntil(() -> {
+            told.add(Thread.currentThread());
+            return endedOn.isDone();
+        });
+
+        assertThat(told).doesNotContain(endedOn.join());
+        assertThat(failure(subscription)).hasRootCauseMessage("no disk");
+        assertThat(streams.incoming.get(0).cancelled).isTrue();
+    }
+
+    @Test
+    void messagesAndGapsGoToTheirOwnListeners() {
+        topic(TopicCodec.json(Integer.class))
+                .onMessage(
+                        SubscribeOptions.latest(),
+                        message -> told.add(message.value()),
+                        gap -> told.add("gap at " + gap.from()));
+        StreamId stream = new StreamId("news", FakeStreams.NODE, 4);
+        SubscriberListener loop = streams.incoming.get(0).listener;
+
+        loop.started(stream, StreamPosition.START, 1);
+        loop.delivered(
+                stream,
+                Unpooled.wrappedBuffer(
+                        Frames.together(Frames.message("1"), Frames.message("no number"), Frames.message("3"))));
+
+        await().pollInterval(Duration.ofMillis(1)).until(() -> told.size() == 3);
+        assertThat(told).containsExactly(1, "gap at 2", 3);
     }
 }
