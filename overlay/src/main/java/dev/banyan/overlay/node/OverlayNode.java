@@ -48,6 +48,7 @@ import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
@@ -636,6 +637,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public void close() {
+        NonBlockingThread.rejectBlocking("Overlay.close");
         end(null);
     }
 
@@ -674,6 +676,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public void crash() {
+        NonBlockingThread.rejectBlocking("Overlay.crash");
         if (!stopped.compareAndSet(false, true)) {
             return;
         }
