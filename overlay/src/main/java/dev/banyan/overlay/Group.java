@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -31,6 +33,15 @@ public interface Group {
      * @return a stage that fails on timeout with an {@link OverlayException} that states the current number of members
      */
     CompletionStage<Done> awaitMembers(int count, Duration atMost);
+
+    /**
+     * Blocks until the group has at least {@code count} members, including this node; see {@link #awaitMembers}.
+     *
+     * @throws OverlayException on timeout, with the current number of members; see {@link Await#result}
+     */
+    default void waitForMembers(int count, Duration timeout) {
+        Await.timedCall("Group.waitForMembers", timeout, atMost -> awaitMembers(count, atMost));
+    }
 
     /** Returns the members that this node currently knows, including itself, sorted by name. */
     default List<MemberInfo> members() {
@@ -119,6 +130,16 @@ public interface Group {
     CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options);
 
     /**
+     * Sends the bytes of an input stream as a file; otherwise like {@link #send(String, Source, SendOptions)}. This method reads the stream on the calling thread, at the speed of the spool's disk, and returns at its end. It does not close the stream.
+     *
+     * @return the transfer, which is usually still running
+     * @throws OverlayException if the stream fails, exceeds {@code banyan.bulk.spool.limit} or cannot be spooled, in which case no member stores a file; if the name is invalid; or if this node has left the group
+     */
+    default Transfer send(String fileName, InputStream content, SendOptions options) {
+        throw new UnsupportedOperationException("Group.send is not implemented");
+    }
+
+    /**
      * Queries all members for the versions of their received directories. A member whose list does not fit into one
      * response reports its newest versions.
      *
@@ -200,6 +221,15 @@ public interface Group {
      */
     Source<ReceivedFile, NotUsed> received();
 
+    /**
+     * Calls a listener for each file or directory that is received and verified after this method returns. The notes on {@link #received} about slow consumers and repetitions apply.
+     *
+     * <p>The listener is called for one file at a time, on a thread where it may block. If it throws, the exception is logged and the subscription ends. It also ends when this node leaves the group.
+     */
+    default Subscription onReceived(Consumer<? super ReceivedFile> listener) {
+        throw new UnsupportedOperationException("Group.onReceived is not implemented");
+    }
+
     /** Returns the current status of all transfers in which this node takes part, oldest first. */
     List<TransferStatus> transfers();
 
@@ -270,6 +300,13 @@ public interface Group {
      * {@link OverlayEvent.Missed} in place of dropped events.
      */
     Source<OverlayEvent, NotUsed> events();
+
+    /**
+     * Calls a listener for each event that occurs on this node after this method returns. If {@code banyan.event-buffer} events are pending, it receives {@link OverlayEvent.Missed} in place of further ones. Threads and errors are as for {@link #onReceived}.
+     */
+    default Subscription onEvent(Consumer<? super OverlayEvent> listener) {
+        throw new UnsupportedOperationException("Group.onEvent is not implemented");
+    }
 
     /** Returns the event log: the last 500 events ({@code banyan.journal-size}), oldest first. */
     List<OverlayEvent> journal();

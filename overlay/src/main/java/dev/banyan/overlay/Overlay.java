@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
@@ -108,6 +109,20 @@ public interface Overlay extends AutoCloseable {
      * @throws OverlayException if the name is invalid, or the node has stopped
      */
     CompletionStage<Group> join(String group);
+
+    /**
+     * Joins a group and blocks until this node has a position in its tree; see {@link #join(String)}. After a timeout the node keeps trying.
+     *
+     * @throws OverlayException on timeout, if the name is invalid, or if the node has stopped; see {@link Await#result}
+     */
+    default Group join(String group, Duration timeout) {
+        return Await.call(
+                "Overlay.join",
+                timeout,
+                () -> join(group),
+                () -> "node " + name() + " has not joined group " + group
+                        + "; check that its seeds are running, and see Overlay.cluster()");
+    }
 
     /**
      * Leaves all groups and the cluster gracefully, then stops the node. The node reports its completed transfers to

@@ -5,8 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The settings of a node, with defaults from {@code reference.conf}. Immutable. Invalid values and unknown keys below
@@ -63,6 +65,90 @@ public record OverlaySettings(Config config) {
      */
     public OverlaySettings withJoinToken(String token) {
         return with("banyan.join.token", token);
+    }
+
+    /** Returns a copy with this cluster name ({@code banyan.cluster}). Nodes with different cluster names refuse each other. */
+    public OverlaySettings withCluster(String cluster) {
+        return with("banyan.cluster", cluster);
+    }
+
+    /** Returns a copy with this role ({@code banyan.role}). {@link #withEdgeSeeds} sets it too. */
+    public OverlaySettings withRole(NodeRole role) {
+        return with("banyan.role", role.text());
+    }
+
+    /**
+     * Returns a copy with this port for the control channel ({@code banyan.control.port}), which {@link #withSeeds} refers to.
+     *
+     * @param port 1 to 65535; 0, the default, for any free port
+     */
+    public OverlaySettings withControlPort(int port) {
+        return with("banyan.control.port", port);
+    }
+
+    /**
+     * Returns a copy with this port for links ({@code banyan.link.port}), which {@link #withEdgeSeeds} refers to.
+     *
+     * @param port 1 to 65535; 0, the default, for any free port
+     */
+    public OverlaySettings withLinkPort(int port) {
+        return with("banyan.link.port", port);
+    }
+
+    /**
+     * Returns a copy with the address at which other nodes reach this one, if it differs from {@link #withHost}, as it does behind NAT or with a wildcard address ({@code banyan.control.advertised-host} and {@code banyan.link.advertised-host}).
+     */
+    public OverlaySettings withAdvertisedHost(String host) {
+        return with("banyan.control.advertised-host", host).with("banyan.link.advertised-host", host);
+    }
+
+    /**
+     * Returns a copy that uses mutual TLS with these PEM files ({@code banyan.security}).
+     *
+     * @param certificate this node's certificate
+     * @param key its private key
+     * @param trusted the certificates of the trusted authorities
+     */
+    public OverlaySettings withTls(Path certificate, Path key, Path trusted) {
+        return withPath("banyan.security.certificate", certificate)
+                .withPath("banyan.security.key", key)
+                .withPath("banyan.security.trusted", trusted);
+    }
+
+    /**
+     * Returns a copy that may listen on non-loopback addresses without certificates ({@code banyan.security.insecure}). Anyone who can reach the node's ports can then join the cluster.
+     */
+    public OverlaySettings withInsecure(boolean insecure) {
+        return with("banyan.security.insecure", insecure);
+    }
+
+    /** Returns a copy that keeps the node's state across restarts in this directory ({@code banyan.state-directory}). Each node needs its own. */
+    public OverlaySettings withStateDirectory(Path directory) {
+        return withPath("banyan.state-directory", directory);
+    }
+
+    /** Returns a copy that stores received files in this directory ({@code banyan.bulk.receive-directory}). Without one, a node only relays files. */
+    public OverlaySettings withReceiveDirectory(Path directory) {
+        return withPath("banyan.bulk.receive-directory", directory);
+    }
+
+    /** Returns a copy that caches the downloads of {@link Group#fetch} in this directory ({@code banyan.origin.directory}). */
+    public OverlaySettings withCacheDirectory(Path directory) {
+        return withPath("banyan.origin.directory", directory);
+    }
+
+    /** The empty path denotes the working directory, but an empty setting would turn the feature off. */
+    private OverlaySettings withPath(String key, Path path) {
+        return with(key, path.toString().isEmpty() ? path.toAbsolutePath() : path);
+    }
+
+    /**
+     * Returns a copy with these labels in place of any earlier ones ({@code banyan.labels}); see {@link Selector}.
+     *
+     * @param labels names and values of 1 to 100 characters, without '=' or ','
+     */
+    public OverlaySettings withLabels(Map<String, String> labels) {
+        return with("banyan.labels", labels);
     }
 
     /** Describes the settings without their values, which may include secrets. */

@@ -8,7 +8,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * Publishes messages to a topic. Thread-safe; the messages of one thread keep their order. No method blocks.
+ * Publishes messages to a topic. Thread-safe; the messages of one thread keep their order. No method blocks; see {@link BlockingPublisher} for the alternative.
  *
  * <p>Encoded messages wait in a buffer of {@code banyan.topic.publish-buffer} bytes until they enter this node's log.
  * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
@@ -66,6 +66,13 @@ public interface Publisher<T> {
      * publisher is closed first.
      */
     Flow<T, Receipt, NotUsed> flow();
+
+    /**
+     * Returns a {@link java.util.concurrent.Flow.Subscriber} that publishes its items with back-pressure. It accepts one subscription, and closes this publisher when that ends. If a value cannot be published, it cancels the subscription.
+     */
+    default PublishingSubscriber<T> flowSubscriber() {
+        throw new UnsupportedOperationException("Publisher.flowSubscriber is not implemented");
+    }
 
     /**
      * Waits until at least {@code count} members subscribe to the topic, including this node if it does.

@@ -1,8 +1,10 @@
 package dev.banyan.overlay;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -37,6 +39,19 @@ public interface StateTable<T> {
      */
     CompletionStage<Done> put(T value);
 
+    /**
+     * Sets this member's value and blocks until it is stored locally; see {@link #put(Object)}.
+     *
+     * @throws OverlayException on timeout, or if the value is rejected; see {@link Await#result}
+     */
+    default void put(T value, Duration timeout) {
+        Await.call(
+                "StateTable.put",
+                timeout,
+                () -> put(value),
+                () -> "the value for table " + name() + " is not stored yet");
+    }
+
     /** Removes this member's value, if there is one. */
     CompletionStage<Done> remove();
 
@@ -59,4 +74,11 @@ public interface StateTable<T> {
      * when this node leaves the group.
      */
     Source<StateChange<T>, NotUsed> changes();
+
+    /**
+     * Calls a listener with the existing values and then with every change, as described for {@link #changes}. Threads and errors are as for {@link Group#onReceived}.
+     */
+    default Subscription onChange(Consumer<? super StateChange<T>> listener) {
+        throw new UnsupportedOperationException("StateTable.onChange is not implemented");
+    }
 }

@@ -1,10 +1,11 @@
 package dev.banyan.overlay;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** A running subscription. Thread-safe. */
-public interface Subscription {
+/** A running subscription to a topic, or a registered listener. Thread-safe. */
+public interface Subscription extends AutoCloseable {
     /**
      * Returns a stage that completes when the subscription is established: it covers every message that any member
      * publishes from then on. The stage fails if the subscription ends first.
@@ -12,8 +13,21 @@ public interface Subscription {
     CompletionStage<Done> ready();
 
     /**
+     * Blocks until the subscription is established; see {@link #ready}.
+     *
+     * @throws OverlayException on timeout, or if the subscription ends first; see {@link Await#result}
+     */
+    default void waitUntilReady(Duration timeout) {
+        Await.call(
+                "Subscription.waitUntilReady",
+                timeout,
+                this::ready,
+                () -> "the subscription has not reached all members; check Group.tree()");
+    }
+
+    /**
      * Returns a stage that completes when the subscription is cancelled or this node leaves the group. The stage fails
-     * if the subscription or its listener fails.
+     * if the subscription or its listener fails. No call of the listener runs after it has completed.
      */
     default CompletionStage<Done> ended() {
         throw new UnsupportedOperationException("Subscription.ended is not implemented");
@@ -21,4 +35,10 @@ public interface Subscription {
 
     /** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
     void cancel();
+
+    /** Calls {@link #cancel}. It does not wait for a running call of the listener, so the listener itself may call it. */
+    @Override
+    default void close() {
+        cancel();
+    }
 }

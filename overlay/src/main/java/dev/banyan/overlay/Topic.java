@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -9,14 +10,16 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <pre>{@code
  * Topic<String> news = group.topic("news", TopicCodec.text());
- * news.subscribe().runWith(Sink.foreach(System.out::println), system); // or, without a stream:
- * news.listen(SubscribeOptions.latest(), System.out::println);
+ * news.onMessage(message -> System.out.println(message.value()));
  *
- * Publisher<String> publisher = news.publisher(PublisherOptions.defaults().withAck(Ack.ALL));
- * publisher.awaitSubscribers(1, Duration.ofMinutes(1)).toCompletableFuture().join(); // earlier messages are not delivered
- * publisher.publish("hello").thenAccept(receipt -> System.out.println("all " + receipt.members() + " have it"));
- * Source.from(lines).runWith(publisher.sink(), system);
+ * try (BlockingPublisher<String> publisher = news.blockingPublisher()) {
+ *     publisher.waitForSubscribers(1, Duration.ofMinutes(1)); // earlier messages are not delivered
+ *     publisher.publish("hello");
+ * }
  * }</pre>
+ *
+ * <p>{@link #subscribe} and {@link Publisher#sink} connect a topic to Pekko Streams, and {@link #flowPublisher} and
+ * {@link Publisher#flowSubscriber} to {@link Flow}.
  *
  * @param <T> the type of the message values
  */
@@ -35,6 +38,16 @@ public interface Topic<T> {
      */
     Publisher<T> publisher(PublisherOptions options);
 
+    /** Opens a blocking publisher with {@link PublisherOptions#defaults}. */
+    default BlockingPublisher<T> blockingPublisher() {
+        return blockingPublisher(PublisherOptions.defaults());
+    }
+
+    /** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions)}. */
+    default BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
+        throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
+    }
+
     /**
      * Subscribes to new messages; see {@link #subscribe(SubscribeOptions)}. Use {@link Subscription#ready} or
      * {@link Publisher#awaitSubscribers} to wait until the subscription is established.
@@ -51,6 +64,15 @@ public interface Topic<T> {
      * {@link Delivery.Gap} for an undecodable value and continues.
      */
     Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options);
+
+    /**
+     * Returns a {@link Flow.Publisher} that opens a subscription for each of its subscribers. Use {@link Publisher#awaitSubscribers} to wait until it is established.
+     *
+     * <p>After {@code onSubscribe}, a subscriber is called on a thread where it may block. At most {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of its demand. It receives a {@link Delivery.Gap} for a value that cannot be decoded, {@code onComplete} when this node leaves the group, and {@code onError} if the subscription fails.
+     */
+    default Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options) {
+        throw new UnsupportedOperationException("Topic.flowPublisher is not implemented");
+    }
 
     /**
      * Subscribes with a callback. This uses less CPU than a stream and needs no ActorSystem in the application.
@@ -88,7 +110,7 @@ public interface Topic<T> {
      *
      * <p><b>The callbacks must not block and should return within microseconds.</b> While one runs, the event loop neither forwards messages nor serves other subscriptions, transfers or the tree, in this group or in others that share the loop. {@link SlowPolicy} does not protect them.
      *
-     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. Banyan's blocking methods throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
+     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. {@link Await#result}, the other methods that block with a timeout, and {@link Overlay#close} throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
      */
     default Subscription onMessageInEventLoop(
             SubscribeOptions options,

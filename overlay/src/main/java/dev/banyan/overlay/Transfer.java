@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -31,6 +32,13 @@ public interface Transfer {
      */
     Source<TransferProgress, NotUsed> progress();
 
+    /**
+     * Calls a listener with the current progress, and then every 200 ms if it has changed. A slow listener receives only the latest value. The subscription ends after the value that is {@link TransferProgress#done}. Threads and errors are as for {@link Group#onReceived}.
+     */
+    default Subscription onProgress(Consumer<? super TransferProgress> listener) {
+        throw new UnsupportedOperationException("Transfer.onProgress is not implemented");
+    }
+
     /** Returns up to {@code atMost} recipients that are still receiving, least advanced first. */
     List<MemberProgress> unfinished(int atMost);
 
@@ -43,6 +51,19 @@ public interface Transfer {
      * {@link TransferResult#missing}.
      */
     CompletionStage<TransferResult> completion();
+
+    /**
+     * Blocks until the transfer is complete; see {@link #completion}. A recipient's failure does not throw: check {@link TransferResult#missing}. After a timeout the transfer continues, unless you {@link #cancel} it.
+     *
+     * @throws OverlayException on timeout, or if the transfer fails on this node; see {@link Await#result}
+     */
+    default TransferResult waitFor(Duration timeout) {
+        return Await.call("Transfer.waitFor", timeout, this::completion, () -> {
+            TransferProgress progress = progressNow();
+            return progress.verified() + " of " + progress.members() + " recipients have transfer " + id()
+                    + "; wait again, or cancel it";
+        });
+    }
 
     /**
      * Changes the maximum rate at which each node sends this transfer, over all its links. The source applies the limit

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,5 +85,45 @@ class OverlaySettingsTest {
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, own)) {
             assertThat(clusterSeenBy(application)).isEqualTo("shop");
         }
+    }
+
+    @Test
+    void typedSettersSetTheKeysOfTheReference() {
+        Config config = OverlaySettings.load()
+                .withCluster("shop")
+                .withRole(NodeRole.EDGE)
+                .withControlPort(7350)
+                .withLinkPort(7360)
+                .withAdvertisedHost("web-1")
+                .withTls(Path.of("a.pem"), Path.of("a.key"), Path.of("ca.pem"))
+                .withInsecure(true)
+                .withStateDirectory(Path.of("state"))
+                .withReceiveDirectory(Path.of(""))
+                .withCacheDirectory(Path.of("cache"))
+                .withLabels(Map.of("earlier", "label"))
+                .withLabels(Map.of("example.com/role", "web"))
+                .config();
+        Map<String, Object> expected = new LinkedHashMap<>();
+        expected.put("cluster", "shop");
+        expected.put("role", "edge");
+        expected.put("control.port", 7350);
+        expected.put("link.port", 7360);
+        expected.put("control.advertised-host", "web-1");
+        expected.put("link.advertised-host", "web-1");
+        expected.put("security.certificate", "a.pem");
+        expected.put("security.key", "a.key");
+        expected.put("security.trusted", "ca.pem");
+        expected.put("security.insecure", true);
+        expected.put("state-directory", "state");
+        expected.put("bulk.receive-directory", Path.of("").toAbsolutePath().toString());
+        expected.put("origin.directory", "cache");
+        expected.put("labels", Map.of("example.com/role", "web"));
+
+        expected.forEach((key, value) -> {
+            assertThat(ConfigFactory.defaultReference().hasPath("banyan." + key))
+                    .as(key)
+                    .isTrue();
+            assertThat(config.getAnyRef("banyan." + key)).as(key).isEqualTo(value);
+        });
     }
 }

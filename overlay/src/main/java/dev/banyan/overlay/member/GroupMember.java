@@ -14,6 +14,7 @@ import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicPattern;
@@ -47,7 +48,9 @@ import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.overlay.transfers.TransferWiring;
+import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.tree.protocol.NodeId;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -382,6 +385,12 @@ public final class GroupMember implements Group {
     }
 
     @Override
+    public Transfer send(String fileName, InputStream content, SendOptions options) {
+        NonBlockingThread.rejectBlocking("Group.send");
+        return sender().send(fileName, content, options);
+    }
+
+    @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         return Callbacks.handOver(fetches().requests().fetch(uri, options));
     }
@@ -419,6 +428,11 @@ public final class GroupMember implements Group {
     }
 
     @Override
+    public Subscription onReceived(Consumer<? super ReceivedFile> listener) {
+        return history.listen(name, listener);
+    }
+
+    @Override
     public List<TransferStatus> transfers() {
         return history.transfers();
     }
@@ -431,6 +445,11 @@ public final class GroupMember implements Group {
     @Override
     public Source<OverlayEvent, NotUsed> events() {
         return events.source();
+    }
+
+    @Override
+    public Subscription onEvent(Consumer<? super OverlayEvent> listener) {
+        return events.listen(name, listener);
     }
 
     @Override

@@ -4,7 +4,10 @@ import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.StateChange;
 import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.listener.Feed;
+import dev.banyan.overlay.listener.FeedSubscription;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.Value;
 import java.time.Instant;
@@ -12,9 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,6 +88,56 @@ final class SharedTable<T> implements StateTable<T> {
                             return CompletableFuture.completedFuture(Done.getInstance());
                         })
                 .mapConcat(this::change);
+    }
+
+    @Override
+    public Subscription onChange(Consumer<? super StateChange<T>> listener) {
+        return FeedSubscription.<StateChange<T>>start("table " + name, Changes::new, listener);
+    }
+
+    /** Reads each value when the listener is ready for it, so that a slow listener needs no buffer. */
+    private final class Changes implements Feed<StateChange<T>> {
+        private final TableWatch watch = tables.watch(name);
+        private final Runnable wake;
+        private @Nullable CompletableFuture<Optional<String>> next;
+        private boolean exhausted;
+
+        Changes(Runnable wake) {
+            this.wake = wake;
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // a watch does not fail
+        public @Nullable StateChange<T> poll() {
+            while (!exhausted) {
+                if (next == null) {
+                    next = watch.next();
+                    next.thenRun(wake);
+                }
+                if (!next.isDone()) {
+                    return null;
+                }
+                Optional<String> member = next.join();
+                next = null;
+                exhausted = member.isEmpty();
+                List<StateChange<T>> change =
+                        member.map(SharedTable.this::change).orElse(List.of());
+                if (!change.isEmpty()) {
+                    return change.get(0);
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public boolean isExhausted() {
+            return exhausted;
+        }
+
+        @Override
+        public void close() {
+            tables.unwatch(watch);
+        }
     }
 
     private List<StateChange<T>> change(String member) {

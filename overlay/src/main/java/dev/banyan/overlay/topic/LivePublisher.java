@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PublishingSubscriber;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.OutgoingStream;
@@ -54,13 +55,18 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PublisherId id;
 
     LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
+        this(wiring, codec, options, new SerialExecutor(wiring.runtime().callbacks()));
+    }
+
+    /** @param callbacks completes the stages, in order */
+    LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, Executor callbacks) {
         this.wiring = wiring;
         this.codec = codec;
         this.ack = options.ack();
         this.receivers = new PublisherRecipients(
                 options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
-        this.callbacks = new SerialExecutor(wiring.runtime().callbacks());
+        this.callbacks = callbacks;
         this.audience = new SubscriberWaiters(wiring.topic(), wiring.runtime().timer(), callbacks);
         this.outbox = new Outbox(
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
@@ -118,6 +124,11 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     @Override
+    public PublishingSubscriber<T> flowSubscriber() {
+        return new FlowSubscriber<>(this, wiring.runtime().listeners());
+    }
+
+    @Override
     public CompletionStage<Done> awaitSubscribers(int count, Duration atMost) {
         return audience.await(count, atMost);
     }
@@ -165,7 +176,7 @@ final class LivePublisher<T> implements Publisher<T> {
         return encode(value, Headers.NONE);
     }
 
-    private OutgoingMessage encode(T value, Headers headers) {
+    OutgoingMessage encode(T value, Headers headers) {
         return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, receivers.now()));
     }
 
@@ -198,6 +209,18 @@ final class LivePublisher<T> implements Publisher<T> {
             awaitingRoom.add(task);
             return true;
         }
+    }
+
+    /** Withdraws a task of {@link #awaitRoom}. */
+    void stopAwaitingRoom(Runnable task) {
+        synchronized (lock) {
+            awaitingRoom.remove(task);
+        }
+    }
+
+    /** The timeout for an acknowledgement. */
+    Duration timeout() {
+        return timeout;
     }
 
     /** Runs the task when nothing more can be published. */
@@ -338,7 +361,7 @@ final class LivePublisher<T> implements Publisher<T> {
         return new OverlayException("publisher " + name() + " has stopped: " + why + "; open a new one");
     }
 
-    private String name() {
+    String name() {
         return id + " on topic " + wiring.topic();
     }
 

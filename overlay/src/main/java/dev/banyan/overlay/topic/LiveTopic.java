@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
@@ -8,6 +9,7 @@ import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import java.util.Objects;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
@@ -38,6 +40,17 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Publisher<T> publisher(PublisherOptions options) {
         return new LivePublisher<>(wiring, codec, options);
+    }
+
+    @Override
+    public BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
+        return new LiveBlockingPublisher<>(wiring, codec, options);
+    }
+
+    @Override
+    public Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options) {
+        Objects.requireNonNull(options, "options");
+        return subscriber -> FlowSubscription.start(wiring, codec, options, subscriber);
     }
 
     @Override

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.listener.ListenerThreads;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -37,7 +37,8 @@ record TopicRuntime(
 
     /** The clocks of this machine, and threads that all topics of this JVM share. */
     static TopicRuntime of(LongSupplier nanoClock) {
-        return new TopicRuntime(TopicRuntime::micros, nanoClock, TopicRuntime::after, Callbacks.POOL, Listeners.POOL);
+        return new TopicRuntime(
+                TopicRuntime::micros, nanoClock, TopicRuntime::after, Callbacks.POOL, ListenerThreads.POOL);
     }
 
     /**
@@ -59,17 +60,6 @@ record TopicRuntime(
             pool.allowCoreThreadTimeOut(true);
             return pool;
         }
-    }
-
-    /** At most one thread for each subscription with a listener, since a listener may wait for another. */
-    private static final class Listeners {
-        static final ThreadPoolExecutor POOL = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                new DefaultThreadFactory("banyan-listeners", true));
     }
 
     private static long micros() {

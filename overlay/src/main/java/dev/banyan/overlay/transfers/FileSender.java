@@ -28,12 +28,14 @@ import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.SentDirectory;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.tree.protocol.NodeId;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -202,6 +204,17 @@ public final class FileSender implements ReleaseSender {
             SendOptions options,
             ControlSystem system,
             Consumer<Transfer> begun) {
+        return spool.take(fileName, content, system, pipedSender(fileName, options, begun))
+                .thenApply(transfer -> transfer);
+    }
+
+    /** Sends piped input while this thread reads it, and returns at its end. */
+    public Transfer send(String fileName, InputStream content, SendOptions options) {
+        Objects.requireNonNull(content, "content");
+        return spool.take(fileName, content, pipedSender(fileName, options, begun -> {}));
+    }
+
+    private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> begun) {
         requireMember(fileName);
         if (options.rehearsal()) {
             throw new OverlayException("a dry run is not possible with piped input; send a file instead");
@@ -215,28 +228,27 @@ public final class FileSender implements ReleaseSender {
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
         long stamp = stamps.nextForFile();
         TransferTracer.Caller caller = traces.caller();
-        return spool.take(fileName, content, system, new Spool.Sender() {
-                    @Override
-                    public OutgoingTransfer begin(StreamedFile stream) {
-                        requireMember(fileName, stream);
-                        OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
-                                new GroupTransfers.Sending(null, stream, transfer(fileName, stream, recipients, stamp)),
-                                Optional.empty(),
-                                options));
-                        begun.accept(transfer);
-                        return transfer;
-                    }
+        return new Spool.Sender() {
+            @Override
+            public OutgoingTransfer begin(StreamedFile stream) {
+                requireMember(fileName, stream);
+                OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
+                        new GroupTransfers.Sending(null, stream, transfer(fileName, stream, recipients, stamp)),
+                        Optional.empty(),
+                        options));
+                begun.accept(transfer);
+                return transfer;
+            }
 
-                    @Override
-                    public OutgoingTransfer begin(SourceFile whole) {
-                        requireMember(fileName, whole);
-                        OutgoingTransfer transfer = caller.call(
-                                () -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, recipients, options));
-                        begun.accept(transfer);
-                        return transfer;
-                    }
-                })
-                .thenApply(transfer -> transfer);
+            @Override
+            public OutgoingTransfer begin(SourceFile whole) {
+                requireMember(fileName, whole);
+                OutgoingTransfer transfer =
+                        caller.call(() -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, recipients, options));
+                begun.accept(transfer);
+                return transfer;
+            }
+        };
     }
 
     private void requireMember(String fileName, ChunkFile content) {

@@ -3,6 +3,7 @@ package dev.banyan.overlay.transfers;
 import dev.banyan.overlay.MemberProgress;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
@@ -11,6 +12,7 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.listener.FeedSubscription;
 import dev.banyan.overlay.release.Rollback;
 import java.time.Duration;
 import java.util.Comparator;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -109,6 +112,12 @@ public final class OutgoingTransfer implements Transfer {
                 .map(tick -> progress)
                 .statefulMapConcat(Changes::new)
                 .takeWhile(p -> !p.done(), true);
+    }
+
+    @Override
+    public Subscription onProgress(Consumer<? super TransferProgress> listener) {
+        return FeedSubscription.<TransferProgress>start(
+                "the progress of transfer " + id(), wake -> new ProgressFeed(this, PROGRESS_EVERY, wake), listener);
     }
 
     /** Drops consecutive duplicates. */

@@ -1,17 +1,20 @@
 package dev.banyan.overlay.transfers;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.banyan.overlay.Await;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.membership.ControlSystem;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.ActorAttributes;
@@ -32,6 +35,11 @@ final class Spool {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
+
+    private static final int READ_BYTES = 64 * 1024;
+
+    /** How long a transfer that has closed its file may take to report why. */
+    private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
 
     private final SpoolSettings settings;
     private final long bytesMax;
@@ -92,6 +100,29 @@ final class Spool {
     }
 
     /**
+     * Like {@link #take(String, Source, ControlSystem, Sender)}, but reads on this thread.
+     *
+     * @throws OverlayException if the input or its transfer fails
+     */
+    OutgoingTransfer take(String name, InputStream content, Sender sender) {
+        Upload upload = new Upload(name, new StreamedFile(Path.of(name), file(name), chunkBytes), sender);
+        try {
+            byte[] buffer = new byte[READ_BYTES];
+            long total = 0;
+            for (int count = content.read(buffer); count >= 0 && !upload.isOver(); count = content.read(buffer)) {
+                total += count;
+                if (total > bytesMax) {
+                    throw new StreamLimitReachedException(bytesMax);
+                }
+                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count));
+            }
+        } catch (Throwable e) {
+            return Await.result(upload.fail(e), FAILURE_TIMEOUT);
+        }
+        return upload.end();
+    }
+
+    /**
      * Creates an empty file that only this user can read.
      *
      * @param name of the transfer, for messages
@@ -138,6 +169,11 @@ final class Spool {
                 begun.completion().whenComplete((result, failure) -> ending.shutdown());
             }
             return this;
+        }
+
+        /** Whether the transfer has ended, so that further input is useless. */
+        boolean isOver() {
+            return transfer != null && transfer.isDone();
         }
 
         private OutgoingTransfer begin() {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.transfers;
 
 import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.TransferSnapshot;
@@ -69,6 +70,11 @@ public final class TransferHistory {
     /** See {@link dev.banyan.overlay.Group#received}. */
     public Source<ReceivedFile, NotUsed> received() {
         return received.source();
+    }
+
+    /** See {@link dev.banyan.overlay.Group#onReceived}. */
+    public Subscription listen(String group, Consumer<? super ReceivedFile> listener) {
+        return received.listen("the received files of group " + group, listener);
     }
 
     /** Adds a listener for each verified file that differs from the previous one of its name. It is called on any thread and must not block. */

@@ -8,7 +8,23 @@ public final class Durations {
     private static final long MINUTE_SECONDS = 60;
     private static final long HOUR_SECONDS = 3600;
 
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
+
     private Durations() {}
+
+    /**
+     * Validates a caller's timeout, and shortens it to at most 100 years so that no conversion to nanoseconds overflows.
+     *
+     * @param method names the called method in the message
+     * @throws IllegalArgumentException if the timeout is negative
+     */
+    public static Duration timeoutOf(String method, Duration timeout) {
+        if (timeout.isNegative()) {
+            throw new IllegalArgumentException(
+                    "the timeout of " + method + " must not be negative, was " + text(timeout));
+        }
+        return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
+    }
 
     /** Returns the exact value with a unit, such as {@code 250 ms}, {@code 1.5 s}, {@code 10 min} or {@code 24 h}. */
     public static String text(Duration duration) {

@@ -115,7 +115,14 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of("overlay.live.core", "tree.roster", "tree.protocol", "tree.config"),
                 Part.of("overlay.state.core", "tree.protocol", "tree.config"),
-                Part.of("overlay.state", "overlay", "overlay.state.core", "tree.actor", "tree.config"),
+                Part.of("overlay.listener", "overlay"),
+                Part.of(
+                        "overlay.state",
+                        "overlay",
+                        "overlay.listener",
+                        "overlay.state.core",
+                        "tree.actor",
+                        "tree.config"),
                 Part.of("overlay.bulk.delta"),
                 Part.of(
                         "overlay.bulk.disk",
@@ -210,7 +217,13 @@ class PackageDirectionTest {
                         "overlay.state.core",
                         "overlay.topic",
                         "tree.."),
-                Part.of("overlay.group.events", "overlay", "overlay.live.core", "tree.protocol", "tree.attach"),
+                Part.of(
+                        "overlay.group.events",
+                        "overlay",
+                        "overlay.listener",
+                        "overlay.live.core",
+                        "tree.protocol",
+                        "tree.attach"),
                 Part.of("overlay.group.survey", "overlay", "overlay.link", "overlay.membership", "tree.."),
                 Part.of(
                         "overlay.member",
@@ -238,6 +251,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.transfers",
                         "overlay",
+                        "overlay.listener",
                         "overlay.bulk..",
                         "overlay.group",
                         "overlay.group.core",
@@ -289,6 +303,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.topic",
                         "overlay",
+                        "overlay.listener",
                         "overlay.live",
                         "overlay.live.core",
                         "tree.protocol",

@@ -1,7 +1,14 @@
 package dev.banyan.overlay.group.events;
 
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.listener.Feed;
+import dev.banyan.overlay.listener.FeedSubscription;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
@@ -11,17 +18,17 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands events to any number of stream consumers, each with a bounded buffer of its own. What a slow consumer misses is counted
+ * Hands events to any number of streams and listeners, each with a bounded buffer of its own. What a slow consumer misses is counted
  * and told: by an element in its stream where the events have one for that, else to the owner. Any thread.
  *
  * @param <T> the events
  */
 public final class EventHub<T> {
-    private static final class Consumer<T> {
+    private static final class StreamConsumer<T> {
         final BoundedSourceQueue<T> queue;
         long missed;
 
-        Consumer(BoundedSourceQueue<T> queue) {
+        StreamConsumer(BoundedSourceQueue<T> queue) {
             this.queue = queue;
         }
     }
@@ -29,7 +36,8 @@ public final class EventHub<T> {
     private final int bufferMax;
     private final @Nullable LongFunction<T> missedElement;
     private final LongConsumer missedTold;
-    private final List<Consumer<T>> consumers = new ArrayList<>();
+    private final List<StreamConsumer<T>> consumers = new ArrayList<>();
+    private final Set<Buffer> buffers = new LinkedHashSet<>();
     private boolean closed;
 
     /**
@@ -50,22 +58,40 @@ public final class EventHub<T> {
         });
     }
 
+    /**
+     * Calls a listener with the events from now on, until the hub is closed.
+     *
+     * @param subject names the events in the log
+     */
+    public Subscription listen(String subject, Consumer<? super T> listener) {
+        return FeedSubscription.start(subject, this::open, listener);
+    }
+
+    private synchronized Feed<T> open(Runnable wake) {
+        Buffer buffer = new Buffer(wake);
+        buffers.add(buffer);
+        return buffer;
+    }
+
     private synchronized void add(BoundedSourceQueue<T> queue) {
         if (closed) {
             queue.complete();
         } else {
             // Who looks now and then would leave a queue behind each time, for as long as nothing happens.
             consumers.removeIf(EventHub::isGone);
-            consumers.add(new Consumer<>(queue));
+            consumers.add(new StreamConsumer<>(queue));
         }
     }
 
     public synchronized void publish(T event) {
         consumers.removeIf(consumer -> !offer(consumer, event));
+        if (!closed) {
+            buffers.forEach(buffer -> buffer.offer(event));
+        }
     }
 
     /** Returns whether the consumer is still there. */
-    private boolean offer(Consumer<T> consumer, T event) {
+    private boolean offer(StreamConsumer<T> consumer, T event) {
         if (consumer.missed > 0 && missedElement != null) {
             if (!isEnqueued(consumer.queue.offer(missedElement.apply(consumer.missed)))) {
                 consumer.missed++;
@@ -89,18 +115,75 @@ public final class EventHub<T> {
         return result.isEnqueued();
     }
 
-    private static boolean isGone(Consumer<?> consumer) {
+    private static boolean isGone(StreamConsumer<?> consumer) {
         // A queue that has ended has no size any more.
         return consumer.queue.isCompleted();
     }
 
     public synchronized void close() {
         closed = true;
-        for (Consumer<T> consumer : consumers) {
+        for (StreamConsumer<T> consumer : consumers) {
             if (!consumer.queue.isCompleted()) {
                 consumer.queue.complete();
             }
         }
         consumers.clear();
+        buffers.forEach(buffer -> buffer.wake.run());
+    }
+
+    /** The pending events of one listener. Guarded by the hub's lock, which is never held while the listener runs. */
+    private final class Buffer implements Feed<T> {
+        private final ArrayDeque<T> pending = new ArrayDeque<>();
+        private final Runnable wake;
+        private long missed;
+
+        Buffer(Runnable wake) {
+            this.wake = wake;
+        }
+
+        void offer(T event) {
+            if (pending.size() < bufferMax) {
+                reportMissed();
+                pending.add(event);
+                wake.run();
+                return;
+            }
+            missed++;
+            if (missedElement == null) {
+                missedTold.accept(missed);
+            }
+        }
+
+        private void reportMissed() {
+            if (missed > 0 && missedElement != null) {
+                pending.add(missedElement.apply(missed));
+                missed = 0;
+            }
+        }
+
+        @Override
+        public @Nullable T poll() {
+            synchronized (EventHub.this) {
+                if (pending.isEmpty()) {
+                    reportMissed();
+                }
+                return pending.poll();
+            }
+        }
+
+        @Override
+        public boolean isExhausted() {
+            synchronized (EventHub.this) {
+                return closed && pending.isEmpty() && (missed == 0 || missedElement == null);
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (EventHub.this) {
+                buffers.remove(this);
+                pending.clear();
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.group.events;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.SlowReceiver;
+import dev.banyan.overlay.Subscription;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,6 +52,11 @@ public final class GroupEvents {
     /** See {@link dev.banyan.overlay.Group#events}. */
     public Source<OverlayEvent, NotUsed> source() {
         return hub.source();
+    }
+
+    /** See {@link dev.banyan.overlay.Group#onEvent}. */
+    public Subscription listen(String group, Consumer<? super OverlayEvent> listener) {
+        return hub.listen("the events of group " + group, listener);
     }
 
     /** The event log, oldest first. */

@@ -1,0 +1,23 @@
+package dev.banyan.overlay.listener;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The threads of the listeners of all nodes in this JVM. */
+public final class ListenerThreads {
+    private static final int IDLE_SECONDS = 10;
+
+    /** Starts a thread whenever all are busy, because a listener may wait for another. Each subscription uses at most one. */
+    public static final Executor POOL = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            new DefaultThreadFactory("banyan-listeners", true));
+
+    private ListenerThreads() {}
+}

@@ -1,0 +1,158 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublishingSubscriber;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the items of a {@link Flow.Publisher}, and requests the next one when the last is in the buffer. Rule numbers refer to Reactive Streams 1.0.4.
+ *
+ * <p>All calls to the upstream are made by {@link #drain}, which runs on one thread at a time (rule 2.7) and does not recurse.
+ */
+final class FlowSubscriber<T> implements PublishingSubscriber<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(FlowSubscriber.class);
+
+    private final LivePublisher<T> publisher;
+    private final Executor threads;
+    private final AtomicReference<Flow.@Nullable Subscription> upstream = new AtomicReference<>();
+    private final AtomicLong wakeUps = new AtomicLong();
+    private final CompletableFuture<Done> completion = new CompletableFuture<>();
+
+    /** The publisher runs this under its lock, usually on the event loop, so the work moves to another thread. */
+    private final Runnable wakeLater;
+
+    private volatile @Nullable OutgoingMessage held;
+    private volatile boolean requested;
+    private volatile boolean inputEnded;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean over;
+
+    FlowSubscriber(LivePublisher<T> publisher, Executor threads) {
+        this.publisher = publisher;
+        this.threads = threads;
+        this.wakeLater = () -> threads.execute(this::drain);
+    }
+
+    @Override
+    public CompletionStage<Done> completion() {
+        return completion.minimalCompletionStage();
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+        Objects.requireNonNull(subscription, "subscription");
+        if (!upstream.compareAndSet(null, subscription)) {
+            subscription.cancel(); // rule 2.5
+            return;
+        }
+        publisher.awaitEnd(wakeLater);
+        drain();
+    }
+
+    @Override
+    public void onNext(T item) {
+        Objects.requireNonNull(item, "item");
+        if (over || failure != null) {
+            return;
+        }
+        if (!requested || held != null) {
+            failure = new OverlayException(
+                    "the upstream sent an item that was not requested (Reactive Streams rule 1.1)");
+        } else {
+            try {
+                held = publisher.encode(item);
+            } catch (OverlayException e) {
+                failure = e;
+            }
+        }
+        drain();
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        Objects.requireNonNull(cause, "cause");
+        if (failure == null) {
+            failure = cause;
+        }
+        onComplete();
+    }
+
+    @Override
+    public void onComplete() {
+        inputEnded = true;
+        drain();
+    }
+
+    private void drain() {
+        if (wakeUps.getAndIncrement() != 0) {
+            return;
+        }
+        for (long served = 1; served != 0; served = wakeUps.addAndGet(-served)) {
+            try {
+                if (!over) {
+                    advance();
+                }
+            } catch (Throwable e) {
+                end(e);
+            }
+        }
+    }
+
+    private void advance() {
+        // Read before the held message, so that an end is never seen without the item that preceded it.
+        boolean ended = inputEnded;
+        Throwable failed = failure;
+        OutgoingMessage message = held;
+        if (message != null) {
+            while (!publisher.offer(message)) {
+                publisher.stopAwaitingRoom(wakeLater);
+                if (publisher.awaitRoom(message.bytes(), wakeLater)) {
+                    return;
+                }
+            }
+            requested = false;
+            held = null;
+        }
+        if (ended || failed != null) {
+            end(failed);
+            return;
+        }
+        publisher.checkOpen();
+        Flow.Subscription subscription = upstream.get();
+        if (!requested && subscription != null) {
+            requested = true;
+            subscription.request(1);
+        }
+    }
+
+    private void end(@Nullable Throwable cause) {
+        over = true;
+        held = null;
+        publisher
+                .close()
+                .whenCompleteAsync((done, closeFailure) -> complete(cause == null ? closeFailure : cause), threads);
+        Flow.Subscription subscription = upstream.get();
+        if (!inputEnded && subscription != null) {
+            subscription.cancel();
+        }
+    }
+
+    private void complete(@Nullable Throwable cause) {
+        if (cause == null) {
+            completion.complete(Done.getInstance());
+        } else {
+            LOG.warn("the Flow subscriber of publisher {} failed", publisher.name(), cause);
+            completion.completeExceptionally(cause);
+        }
+    }
+}

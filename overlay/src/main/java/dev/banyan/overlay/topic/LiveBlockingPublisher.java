@@ -1,0 +1,103 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.BlockingPublisher;
+import dev.banyan.overlay.Headers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.NonBlockingThread;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Adds blocking to a {@link LivePublisher}. Thread-safe. */
+final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
+    /** Extra time for the publisher to report its own timeout, which has more details. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final LivePublisher<T> publisher;
+    private final LongSupplier nanoClock;
+
+    LiveBlockingPublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
+        // Its stages only wake blocked threads. Completing them directly saves a hand-off, and works even if the
+        // blocked threads are those of the callback pool.
+        this.publisher = new LivePublisher<>(wiring, codec, options, Runnable::run);
+        this.nanoClock = wiring.runtime().nanoClock();
+    }
+
+    @Override
+    public PublisherId id() {
+        return publisher.id();
+    }
+
+    @Override
+    public void publish(T value, Headers headers) {
+        NonBlockingThread.rejectBlocking("BlockingPublisher.publish");
+        OutgoingMessage message = publisher.encode(value, headers);
+        if (!publisher.offer(message)) {
+            offerWhenThereIsRoom(message, () -> publisher.offer(message));
+        }
+    }
+
+    @Override
+    public Receipt publishAndWait(T value, Headers headers) {
+        NonBlockingThread.rejectBlocking("BlockingPublisher.publishAndWait");
+        OutgoingMessage message = publisher.encode(value, headers);
+        CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+        offerWhenThereIsRoom(message, () -> publisher.offer(message, receipt));
+        return Await.result(receipt, publisher.timeout().plus(GRACE));
+    }
+
+    private void offerWhenThereIsRoom(OutgoingMessage message, BooleanSupplier offer) {
+        long deadlineNanos = nanoClock.getAsLong() + publisher.timeout().toNanos();
+        boolean inTime = true;
+        // One more attempt follows the timeout, because waiters are woken only once the buffer is half empty.
+        while (!offer.getAsBoolean()) {
+            if (!inTime) {
+                throw new OverlayException(
+                        "the message was not published: the buffer of publisher " + publisher.name()
+                                + " has been full for " + Durations.text(publisher.timeout())
+                                + "; look for a stalled subscriber in Group.journal(), or raise the timeout in PublisherOptions");
+            }
+            inTime = waitForRoom(message.bytes(), deadlineNanos - nanoClock.getAsLong());
+        }
+    }
+
+    /** Returns false on timeout. */
+    private boolean waitForRoom(int bytes, long timeoutNanos) {
+        CountDownLatch room = new CountDownLatch(1);
+        Runnable wake = room::countDown;
+        try {
+            return !publisher.awaitRoom(bytes, wake) || room.await(timeoutNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OverlayException(
+                    "the message was not published: the thread was interrupted while the buffer of publisher "
+                            + publisher.name() + " was full",
+                    e);
+        } finally {
+            publisher.stopAwaitingRoom(wake);
+        }
+    }
+
+    @Override
+    public void waitForSubscribers(int count, Duration timeout) {
+        String method = "BlockingPublisher.waitForSubscribers";
+        NonBlockingThread.rejectBlocking(method);
+        Duration atMost = Durations.timeoutOf(method, timeout);
+        Await.result(publisher.awaitSubscribers(count, atMost), atMost.plus(GRACE));
+    }
+
+    @Override
+    public void close() {
+        NonBlockingThread.rejectBlocking("BlockingPublisher.close");
+        Await.result(publisher.close(), publisher.timeout().plus(GRACE));
+    }
+}
