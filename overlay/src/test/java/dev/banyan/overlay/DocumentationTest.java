@@ -1,12 +1,14 @@
 package dev.banyan.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -29,7 +31,7 @@ class DocumentationTest {
     private static final Pattern OPTIONAL =
             Pattern.compile("[/\\\\](micrometer-|opentelemetry-|prometheus-|pekko-http|picocli)");
     private static final String IMPORTS = "import dev.banyan.overlay.*; import java.nio.file.*; import java.time.*;"
-            + " import java.util.*; import org.apache.pekko.actor.ActorSystem;";
+            + " import java.util.*; import java.util.concurrent.*; import org.apache.pekko.actor.ActorSystem;";
 
     @TempDir
     Path directory;
@@ -55,13 +57,54 @@ class DocumentationTest {
 
     @Test
     @Tag("long")
-    void theCompleteProgramSendsAFileAndAMessage() throws IOException, InterruptedException {
-        String program = javaIn(EMBED).get(0);
-        assertThat(program).startsWith("import ").contains("7350");
+    void theFirstProgramIsAChatBetweenTwoProcesses() throws IOException, InterruptedException {
+        String port = Integer.toString(freePort());
+        String name = compile(javaIn(EMBED).get(0).replace("7350", port));
+        Path aliceOutput = directory.resolve("alice");
+        Path bobOutput = directory.resolve("bob");
+        Process alice = start(withoutOptionalLibraries(), aliceOutput, name, "alice", port);
+        Process bob = start(withoutOptionalLibraries(), bobOutput, name, "bob", "0");
+        try {
+            alice.outputWriter().append("hello bob\n").flush();
+            bob.outputWriter().append("hello alice\n").flush();
+            await().until(() -> Manual.read(bobOutput).contains(": hello bob")
+                    && Manual.read(aliceOutput).contains(": hello alice"));
+
+            bob.getOutputStream().close();
+            awaitSuccess(bob, bobOutput);
+            alice.getOutputStream().close();
+            awaitSuccess(alice, aliceOutput);
+        } finally {
+            alice.destroyForcibly();
+            bob.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theSecondProgramSendsAFileAndAValue() throws IOException, InterruptedException {
         Files.writeString(directory.resolve("pom.xml"), "content");
-        String output = run(program.replace("7350", Integer.toString(freePort())), withoutOptionalLibraries());
-        assertThat(output).contains("1 of 1 has received/pom.xml", "1 has the message", "value=hello");
+
+        String output = run(javaIn(EMBED).get(1), withoutOptionalLibraries());
+
+        assertThat(output).contains("1 of 1 verified", "received pom.xml", "berlin runs 1.4");
         assertThat(directory.resolve("received/pom.xml")).hasContent("content");
+    }
+
+    @Test
+    @Tag("long")
+    void theFragmentsOfTheEmbeddingGuideRunOnANode() throws IOException, InterruptedException {
+        String fragments = javaIn(EMBED).stream()
+                .filter(code -> !code.startsWith("import ") && code.contains(";"))
+                .map(code -> "{" + code + "}")
+                .collect(Collectors.joining());
+        // The exit ends the ActorSystem that a fragment starts.
+        String program = IMPORTS + "public class Fragments { public static void main(String[] args) {"
+                + " try (Overlay node = Overlay.start(OverlaySettings.load().withName(\"a\"))) {"
+                + " Group group = node.join(\"main\", Duration.ofMinutes(1));" + fragments + "} System.exit(0); }}";
+
+        assertThat(fragments).contains("flowSubscriber");
+        assertThat(run(program, CLASS_PATH)).doesNotContain("Exception");
     }
 
     @Test
@@ -83,26 +126,34 @@ class DocumentationTest {
 
     /** What the program prints. */
     private String run(String program, String classPath) throws IOException, InterruptedException {
-        String name = compile(program);
         Path output = directory.resolve("output");
-        Process java = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        classPath + File.pathSeparator + directory,
-                        name)
+        awaitSuccess(start(classPath, output, compile(program)), output);
+        return Manual.read(output);
+    }
+
+    private Process start(String classPath, Path output, String... classAndArguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath + File.pathSeparator + directory));
+        command.addAll(List.of(classAndArguments));
+        return new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
+    }
+
+    private static void awaitSuccess(Process java, Path output) throws InterruptedException {
         try {
             assertThat(java.waitFor(5, TimeUnit.MINUTES))
-                    .as(Manual.read(output))
+                    .as(() -> Manual.read(output))
                     .isTrue();
         } finally {
             java.destroyForcibly();
         }
-        return Manual.read(output);
+        assertThat(java.exitValue()).as(Manual.read(output)).isZero();
     }
 
     /** @return name of the class */
