@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -9,14 +10,16 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <pre>{@code
  * Topic<String> news = group.topic("news", TopicCodec.text());
- * news.subscribe().runWith(Sink.foreach(System.out::println), system); // or, without a stream:
- * news.listen(SubscribeOptions.latest(), System.out::println);
+ * news.onMessage(message -> System.out.println(message.value()));
  *
- * Publisher<String> publisher = news.publisher(PublisherOptions.defaults().withAck(Ack.ALL));
- * publisher.awaitSubscribers(1, Duration.ofMinutes(1)).toCompletableFuture().join(); // earlier messages are not delivered
- * publisher.publish("hello").thenAccept(receipt -> System.out.println("all " + receipt.members() + " have it"));
- * Source.from(lines).runWith(publisher.sink(), system);
+ * try (BlockingPublisher<String> publisher = news.blockingPublisher()) {
+ *     publisher.waitForSubscribers(1, Duration.ofMinutes(1)); // earlier messages are not delivered
+ *     publisher.publish("hello");
+ * }
  * }</pre>
+ *
+ * <p>{@link #subscribe} and {@link Publisher#sink} connect a topic to Pekko Streams, and {@link #flowPublisher} and
+ * {@link Publisher#flowSubscriber} to {@link Flow}.
  *
  * @param <T> the type of the message values
  */
@@ -34,6 +37,16 @@ public interface Topic<T> {
      * @throws OverlayException if a name, label or selector in the options matches no member
      */
     Publisher<T> publisher(PublisherOptions options);
+
+    /** Opens a blocking publisher with {@link PublisherOptions#defaults}. */
+    default BlockingPublisher<T> blockingPublisher() {
+        return blockingPublisher(PublisherOptions.defaults());
+    }
+
+    /** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions)}. */
+    default BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
+        throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
+    }
 
     /**
      * Subscribes to new messages; see {@link #subscribe(SubscribeOptions)}. Use {@link Subscription#ready} or
@@ -53,6 +66,15 @@ public interface Topic<T> {
     Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options);
 
     /**
+     * Returns a {@link Flow.Publisher} that opens a subscription for each of its subscribers. Use {@link Publisher#awaitSubscribers} to wait until it is established.
+     *
+     * <p>After {@code onSubscribe}, a subscriber is called on a thread where it may block. At most {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of its demand. It receives a {@link Delivery.Gap} for a value that cannot be decoded, {@code onComplete} when this node leaves the group, and {@code onError} if the subscription fails.
+     */
+    default Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options) {
+        throw new UnsupportedOperationException("Topic.flowPublisher is not implemented");
+    }
+
+    /**
      * Subscribes with a callback. This uses less CPU than a stream and needs no ActorSystem in the application.
      *
      * <p>The listener is called for one delivery at a time, on a thread where it may block. At most
@@ -62,5 +84,38 @@ public interface Topic<T> {
      */
     default Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
         throw new UnsupportedOperationException("Topic.listen is not implemented");
+    }
+
+    /**
+     * Subscribes to new messages with a callback, and logs a warning if messages are missing. See {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
+     */
+    default Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
+        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
+
+    /**
+     * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at a time, as described for {@link #listen}. Only {@code listen} also reports the end of a publisher.
+     *
+     * <p>Messages that other members publish before the subscription is established may be skipped; see {@link Subscription#ready}.
+     */
+    default Subscription onMessage(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
+
+    /**
+     * Like {@link #onMessage(SubscribeOptions, Consumer, Consumer)}, but runs the codec and the callbacks on the group's event loop. This saves a thread hand-off, and so latency and CPU time.
+     *
+     * <p><b>The callbacks must not block and should return within microseconds.</b> While one runs, the event loop neither forwards messages nor serves other subscriptions, transfers or the tree, in this group or in others that share the loop. {@link SlowPolicy} does not protect them.
+     *
+     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. {@link Await#result}, the other methods that block with a timeout, and {@link Overlay#close} throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
+     */
+    default Subscription onMessageInEventLoop(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        throw new UnsupportedOperationException("Topic.onMessageInEventLoop is not implemented");
     }
 }

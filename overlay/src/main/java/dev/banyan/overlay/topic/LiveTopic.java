@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
@@ -7,11 +8,17 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import java.util.Objects;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A topic on live streams. */
 final class LiveTopic<T> implements Topic<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveTopic.class);
+
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
 
@@ -36,6 +43,17 @@ final class LiveTopic<T> implements Topic<T> {
     }
 
     @Override
+    public BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
+        return new LiveBlockingPublisher<>(wiring, codec, options);
+    }
+
+    @Override
+    public Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options) {
+        Objects.requireNonNull(options, "options");
+        return subscriber -> FlowSubscription.start(wiring, codec, options, subscriber);
+    }
+
+    @Override
     public Source<Delivery<T>, Subscription> subscribe() {
         return subscribe(SubscribeOptions.latest());
     }
@@ -48,5 +66,42 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
         return ListenerSubscription.start(wiring, codec, options, listener);
+    }
+
+    @Override
+    public Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
+        return onMessage(
+                SubscribeOptions.latest(),
+                onMessage,
+                new GapLog(name(), wiring.runtime().nanoClock(), LOG::warn));
+    }
+
+    @Override
+    public Subscription onMessage(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        return listen(options, dispatch(onMessage, onGap));
+    }
+
+    @Override
+    public Subscription onMessageInEventLoop(
+            SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        return ListenerSubscription.startInEventLoop(wiring, codec, options, dispatch(onMessage, onGap));
+    }
+
+    private static <T> Consumer<Delivery<T>> dispatch(
+            Consumer<? super Delivery.Message<T>> onMessage, Consumer<? super Delivery.Gap<T>> onGap) {
+        Objects.requireNonNull(onMessage, "onMessage");
+        Objects.requireNonNull(onGap, "onGap");
+        return delivery -> {
+            if (delivery instanceof Delivery.Message<T> message) {
+                onMessage.accept(message);
+            } else if (delivery instanceof Delivery.Gap<T> gap) {
+                onGap.accept(gap);
+            }
+        };
     }
 }
