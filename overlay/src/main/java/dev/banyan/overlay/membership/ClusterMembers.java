@@ -74,7 +74,7 @@ final class ClusterMembers {
         if (status.equals(MemberStatus.joining())) {
             return Standing.JOINING;
         }
-        if (status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting())) {
+        if (isLeaving(member)) {
             return Standing.LEAVING;
         }
         return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
@@ -82,9 +82,18 @@ final class ClusterMembers {
                 : Standing.ACTIVE;
     }
 
+    /** Whether the member is in one of the two stages of a graceful leave. */
+    static boolean isLeaving(Member member) {
+        return member.status().equals(MemberStatus.leaving()) || member.status().equals(MemberStatus.exiting());
+    }
+
     /** As members of a cluster are named outside Pekko. */
     static String hostPort(Address address) {
         return address.getHost().get() + ":" + address.getPort().get();
+    }
+
+    Optional<Address> leader() {
+        return leader;
     }
 
     /** By address. */

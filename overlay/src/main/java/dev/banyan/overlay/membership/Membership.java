@@ -60,8 +60,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Asks how things stand; a question of this JVM, so the answer needs no address. */
     public record Look(CompletableFuture<MembershipView> answer) implements Command {}
 
-    /** The node is being stopped: whatever the cluster does now is meant. */
-    public record Leaving() implements Command {}
+    /**
+     * The node is being stopped, and no longer tries to join.
+     *
+     * @param joinRequested completed with whether this ActorSystem has ever asked to join a cluster
+     */
+    public record Leaving(CompletableFuture<Boolean> joinRequested) implements Command {}
 
     /** {@link CoreNodes} has something to tell other members, which should not wait for the next tick. */
     public record Synchronise() implements Command {}
@@ -205,6 +209,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final Cluster cluster;
     private final Effects effects = new Effects();
     private final ClusterMembers members = new ClusterMembers();
+    private final LeaveAccelerator leaves;
     private final TimerScheduler<Command> timers;
     /** Members whose changes the core has not been told yet. */
     private final Set<UniqueAddress> gathered = new HashSet<>();
@@ -213,11 +218,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final Set<String> stopped = new HashSet<>();
 
     private int earlyTicks = EARLY_TICKS;
+    private boolean joinRequested;
 
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
         super(context);
         this.wiring = wiring;
         this.cluster = Cluster.get(context.getSystem());
+        this.leaves = new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
         context.setLoggerName(Membership.class);
         ActorRef<ClusterEvent.ClusterDomainEvent> changes =
                 context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new);
@@ -267,7 +274,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(Look.class, this::onLook)
-                .onMessage(Leaving.class, m -> onLeaving())
+                .onMessage(Leaving.class, this::onLeaving)
                 .onMessage(Hailed.class, this::onHailed)
                 .onMessage(HailAnswered.class, m -> met(m.address(), m.greeting()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
@@ -326,6 +333,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onStopped(Stopped event) {
+        leaves.peerStopped();
         if (!wiring.core().isMember() && stopped.size() < STOPPED_MAX) {
             stopped.add(ClusterMembers.hostPort(event.address()));
         }
@@ -391,8 +399,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return ClusterMembers.hostPort(cluster.selfMember().address());
     }
 
-    private Behavior<Command> onLeaving() {
+    private Behavior<Command> onLeaving(Leaving leaving) {
         wiring.core().leaving();
+        leaving.joinRequested().complete(joinRequested);
         return this;
     }
 
@@ -423,6 +432,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
         }
         members.happened(event);
+        leaves.happened(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
             gather(about.member());
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
@@ -468,8 +478,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 ClusterMembers.hostPort(member.address()),
                 member.status().toString(),
                 isActive(member),
-                member.status().equals(MemberStatus.leaving())
-                        || member.status().equals(MemberStatus.exiting()),
+                ClusterMembers.isLeaving(member),
                 reachable,
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
                 member.appVersion().version(),
@@ -496,6 +505,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             // Not by JoinSeedNodes, which compares configurations at each attempt and drops a late welcome:
             // a seed that a hundred nodes ask never gets done. The probe has compared versions already.
             cluster.manager().tell(new Join(addressOf(effect.address())));
+            joinRequested = true;
         }
 
         private Address addressOf(String hostPort) {

@@ -46,6 +46,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -80,6 +81,9 @@ final class ClusterControlPlane implements ControlPlane {
 
     private static final Duration WELCOME_POLL_INTERVAL = Duration.ofMillis(10);
 
+    /** Longer than a round trip between the farthest nodes. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
+
     private static final Set<MemberStatus> LEAVABLE =
             Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
@@ -90,6 +94,9 @@ final class ClusterControlPlane implements ControlPlane {
     private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
     private final ExecutorService rebuilder;
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
+    /** Completed when the node stops. */
+    private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
+
     private volatile ControlSystem current;
     private volatile MembershipView lastView = MembershipView.NONE;
     /** Null before {@link #cluster}. */
@@ -134,9 +141,9 @@ final class ClusterControlPlane implements ControlPlane {
             ActorSystem<SpawnProtocol.Command> system =
                     ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);
             CoordinatedShutdown.get(system)
-                    .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "banyan-end-quietly", () -> {
+                    .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "banyan-flush", () -> {
                         endQuietly(system);
-                        return CompletableFuture.completedFuture(Done.getInstance());
+                        return flushExit(system);
                     });
             return new ControlSystem(system);
         } catch (RuntimeException e) {
@@ -445,7 +452,7 @@ final class ClusterControlPlane implements ControlPlane {
     @Override
     public void beginStop() {
         stopping = true;
-        watch.tell(new Membership.Leaving());
+        watch.tell(new Membership.Leaving(joinRequested));
         synchronized (this) {
             rebuilder.shutdown();
         }
@@ -463,10 +470,13 @@ final class ClusterControlPlane implements ControlPlane {
                 : CompletableFuture.completedFuture(Done.getInstance());
     }
 
-    /** A seed may have let this node in already, and its word of that be under way: who is gone by then is missed for a minute. */
+    /** A seed may have admitted this node already. If the node stopped before the response arrived, it would stay a member until it is downed. */
     private void awaitWelcome(Cluster cluster) {
-        int looks = settings.seeds().isEmpty() ? 0 : WELCOME_POLLS;
-        for (int i = 0; i < looks && cluster.selfMember().status().equals(MemberStatus.removed()); i++) {
+        for (int i = 0;
+                i < WELCOME_POLLS
+                        && joinRequested.getNow(true)
+                        && cluster.selfMember().status().equals(MemberStatus.removed());
+                i++) {
             LockSupport.parkNanos(WELCOME_POLL_INTERVAL.toNanos());
         }
     }
@@ -475,6 +485,23 @@ final class ClusterControlPlane implements ControlPlane {
     public void terminate(Duration timeout) {
         watch.close();
         stop(current, timeout);
+    }
+
+    /**
+     * Completes when the two possible next leaders have received this node's confirmation of its exit, which lets them remove it at once.
+     * Artery's own flush is kept short, because it waits for its whole timeout once any peer has stopped.
+     */
+    private static CompletionStage<Done> flushExit(ActorSystem<?> system) {
+        CompletableFuture<?>[] roundTrips = StreamSupport.stream(
+                        Cluster.get(system).state().getMembers().spliterator(), false)
+                .filter(member -> member.status().equals(MemberStatus.up()))
+                .limit(2)
+                .map(member -> system.classicSystem()
+                        .actorSelection(member.address() + "/user")
+                        .resolveOne(FLUSH_TIMEOUT)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(roundTrips).handle((done, failure) -> Done.getInstance());
     }
 
     /** Pekko warns of each connection that it closes with the system; whoever debugs it hears of that still. */
