@@ -36,6 +36,11 @@ final class Departure {
         }
         leaving = true;
         deadlineNanos = context.now() + context.settings.leaveTimeout().toNanos();
+        if (parts.place.isRoot()) {
+            // The last heartbeat may have named none, or one that has left since.
+            parts.rootDuty.refreshSuccessor();
+            parts.failover.refresh();
+        }
         Member successor = parts.place.successor();
         if (parts.place.isRoot() && successor != null) {
             context.send(successor.id(), new AttachMessage.Abdicated(1));

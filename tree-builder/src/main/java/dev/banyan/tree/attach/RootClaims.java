@@ -25,6 +25,8 @@ final class RootClaims {
     private long askedAtHeartbeat;
     /** The last root whose process seems to have ended. Members that have not heard of that yet still name it. */
     private @Nullable NodeId deadRoot;
+    /** The root that has handed over to this node. It still ranks higher, and members that have not moved yet still name it. */
+    private @Nullable NodeId abdicatedRoot;
     /** The better root that this node last reported to its own, and when it may report that one or a worse one again. */
     private @Nullable Member reportedRoot;
 
@@ -105,9 +107,11 @@ final class RootClaims {
         return root != null && root.equals(askedRoot) && place.beaconNumber() <= askedAtHeartbeat;
     }
 
+    /** The root sends this only to its successor, so it counts even if it overtakes the announcement of the successor. */
     void abdicated(NodeId from) {
         Member root = place.root();
-        if (root != null && from.equals(root.id()) && place.isSuccessor() && !parts.departure.isLeaving()) {
+        if (root != null && from.equals(root.id()) && !parts.departure.isLeaving()) {
+            abdicatedRoot = from;
             inherit(Cause.PARENT_LEFT);
         }
     }
@@ -117,7 +121,9 @@ final class RootClaims {
         if (from.equals(deadRoot)) {
             deadRoot = null;
         }
-        if (root.id().equals(context.id()) || root.id().equals(deadRoot)) {
+        if (root.id().equals(context.id())
+                || root.id().equals(deadRoot)
+                || root.id().equals(abdicatedRoot)) {
             return;
         }
         if (context.id().isDialable() && context.self.rank().isBetterThan(root.rank())) {

@@ -122,7 +122,8 @@ final class RootDuty {
         return new AttachMessage.AncestorPath(root, Optional.ofNullable(place.successor()), path);
     }
 
-    private void refreshSuccessor() {
+    /** Names the best member as the successor, and announces a change. */
+    void refreshSuccessor() {
         @Nullable Member best = roster.best().orElse(null);
         @Nullable Member successor = place.successor();
         boolean same = best == null

@@ -109,6 +109,33 @@ class RootClaimsTest {
     }
 
     @Test
+    void anAbdicationMayOvertakeTheAnnouncementOfTheSuccessor() {
+        Stand stand = Stand.joining(4);
+        stand.followParent("old");
+        stand.receive("old", new AttachMessage.Abdicated(1));
+        assertThat(isRoot(stand)).isTrue();
+    }
+
+    @Test
+    void theNewRootDoesNotReturnToTheRootThatAbdicated() {
+        Stand stand = successor();
+        stand.receive("old", new AttachMessage.Abdicated(1));
+        stand.effects.clear();
+        stand.receive("old", new AttachMessage.RootProbe(Stand.member("old")));
+        stand.receive("late", new AttachMessage.RootReply(Stand.member("old")));
+        assertThat(stand.last(AttachMessage.AttachRequest.class, "old")).isEmpty();
+        assertThat(stand.probeOf("late")).isEmpty();
+    }
+
+    @Test
+    void aRootThatLeavesBeforeItsNextHeartbeatNamesASuccessor() {
+        Stand stand = Stand.root(4);
+        stand.adopt("kid", 10 * MILLI);
+        stand.tell(new Input.LeaveRequested());
+        assertThat(stand.last(AttachMessage.Abdicated.class, "kid")).isPresent();
+    }
+
+    @Test
     void anAbdicationOfSomebodyElseIsIgnored() {
         Stand stand = successor();
         stand.receive("stranger", new AttachMessage.Abdicated(1));
