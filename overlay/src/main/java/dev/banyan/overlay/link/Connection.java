@@ -43,6 +43,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Null unless the peer has selected it instead of a link. */
     private @Nullable EnrolmentPort enrolment;
 
+    /** Known only if the network is emulated. */
+    private @Nullable String emulatedPeer;
+
     private Stage stage;
     private @Nullable String failure;
     private boolean networkFailure;
@@ -62,7 +65,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         channel::eventLoop,
                         runtime.nanoClock(),
                         runtime.settings().emulationBufferBytes(),
-                        channel.config()::setAutoRead)
+                        channel.config()::setAutoRead,
+                        this::isPartitioned)
                 : null;
         this.decoder = new FrameDecoder(new DecoderSink(), rules);
         this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
@@ -142,6 +146,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * socket is closed. At most once.
      */
     PeerCounters.Counter countFor(String peerName) {
+        // A seed is dialled before its name is known.
+        emulatedPeer = delayLine == null ? null : peerName;
         PeerCounters peers = runtime.counters().ofPeers();
         PeerCounters.Counter counter = peers.opened(peerName);
         counter.countReceived(unattributedBytes);
@@ -210,8 +216,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Applies the emulated delay of a peer, if delays are emulated. */
     void delayFrom(String peerName) {
         if (delayLine != null) {
+            emulatedPeer = peerName;
             delayLine.delay(runtime.delayFromNanos(peerName));
         }
+    }
+
+    /** Whether an emulated partition holds back what the peer sends. A closing connection discards it anyway. */
+    boolean isPartitioned() {
+        return emulatedPeer != null && !(stage instanceof Draining) && runtime.isPartitionedFrom(emulatedPeer);
     }
 
     /** Closes at once, without a farewell. */
@@ -450,7 +462,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void frame(Frame frame) {
             if (frame.type() == FrameTypes.HELLO && delayLine != null) {
-                delayLine.delay(delayOf(frame));
+                delayFromSenderOf(frame);
             }
             arrive(frame.payload().readableBytes(), () -> stage.frame(frame), frame::release);
         }
@@ -460,13 +472,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             arrive(0, () -> stage.fault(reason, detail), () -> {});
         }
 
-        private long delayOf(Frame hello) {
+        private void delayFromSenderOf(Frame hello) {
             try {
-                return runtime.delayFromNanos(
-                        HandshakeCodec.decodeHello(hello.payload()).from().name());
+                delayFrom(HandshakeCodec.decodeHello(hello.payload()).from().name());
             } catch (HandshakeException e) {
                 // The stage will meet the same error and answer it; there is no name to take a delay from.
-                return 0;
             }
         }
     }
@@ -476,7 +486,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof ByteBuf buffer) {
-                lastReadNanos = runtime.now();
+                if (!isPartitioned()) {
+                    lastReadNanos = runtime.now();
+                }
                 count(buffer.readableBytes());
             }
             context.fireChannelRead(message);

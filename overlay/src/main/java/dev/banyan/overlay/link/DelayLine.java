@@ -3,6 +3,7 @@ package dev.banyan.overlay.link;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,10 +15,13 @@ import java.util.function.Supplier;
 final class DelayLine {
     private record Held(long dueNanos, int bytes, Runnable deliver, Runnable discard) {}
 
+    private static final long PARTITION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final Supplier<EventLoop> loop;
     private final LongSupplier nanoClock;
     private final long maxBytes;
     private final Consumer<Boolean> reading;
+    private final BooleanSupplier partitioned;
     private final ArrayDeque<Held> line = new ArrayDeque<>();
     private long delayNanos;
     private long heldBytes;
@@ -29,8 +33,15 @@ final class DelayLine {
      * @param loop of the connection, which may change while it is offered
      * @param maxBytes held bytes above which the connection is not read
      * @param reading switches reading of the connection
+     * @param partitioned nothing is due while this is true
      */
-    DelayLine(Supplier<EventLoop> loop, LongSupplier nanoClock, long maxBytes, Consumer<Boolean> reading) {
+    DelayLine(
+            Supplier<EventLoop> loop,
+            LongSupplier nanoClock,
+            long maxBytes,
+            Consumer<Boolean> reading,
+            BooleanSupplier partitioned) {
+        this.partitioned = partitioned;
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.maxBytes = maxBytes;
@@ -54,7 +65,7 @@ final class DelayLine {
             discard.run();
             return;
         }
-        if (delayNanos == 0 && line.isEmpty()) {
+        if (delayNanos == 0 && line.isEmpty() && !partitioned.getAsBoolean()) {
             deliver.run();
             return;
         }
@@ -81,7 +92,9 @@ final class DelayLine {
         Held head = line.peek();
         if (!scheduled && head != null) {
             scheduled = true;
-            loop.get().schedule(this::deliverDue, head.dueNanos() - nanoClock.getAsLong(), TimeUnit.NANOSECONDS);
+            long waitNanos =
+                    partitioned.getAsBoolean() ? PARTITION_POLL_NANOS : head.dueNanos() - nanoClock.getAsLong();
+            loop.get().schedule(this::deliverDue, waitNanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -92,7 +105,7 @@ final class DelayLine {
         }
         scheduled = false;
         Held head = line.peek();
-        while (head != null && head.dueNanos() - nanoClock.getAsLong() <= 0) {
+        while (head != null && head.dueNanos() - nanoClock.getAsLong() <= 0 && !partitioned.getAsBoolean()) {
             line.remove();
             heldBytes -= head.bytes();
             head.deliver().run();

@@ -2,7 +2,7 @@ package dev.banyan.overlay.link;
 
 /**
  * Makes links on one machine behave as if their nodes were far apart: for tests and demonstrations, and to be labelled
- * "emulated" wherever its effect is shown. Called from event loops; must not block and must always answer the same.
+ * "emulated" wherever its effect is shown. Called from event loops; must not block. Delays and rates never change.
  */
 public interface EmulatedNetwork {
     /** No emulation: every delay and rate is 0. */
@@ -23,4 +23,9 @@ public interface EmulatedNetwork {
 
     /** Rate that all bulk links of a node share for what they send; 0 for no bound. */
     long uplinkBitsPerSecond(String nodeName);
+
+    /** Whether a partition currently separates two nodes. What one sends meanwhile arrives when the partition ends, as with TCP. */
+    default boolean isPartitioned(String fromNodeName, String toNodeName) {
+        return false;
+    }
 }

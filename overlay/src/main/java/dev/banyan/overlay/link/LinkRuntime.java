@@ -149,6 +149,11 @@ final class LinkRuntime {
         return emulation.oneWayNanos(nodeName, identity.node().name());
     }
 
+    /** Whether an emulated partition holds back what comes from a node. */
+    boolean isPartitionedFrom(String nodeName) {
+        return emulation.isPartitioned(nodeName, identity.node().name());
+    }
+
     /** Emulated round trip that a dial to a node costs before its first frame. */
     long dialNanos(String nodeName) {
         return emulation.oneWayNanos(identity.node().name(), nodeName) + delayFromNanos(nodeName);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -223,6 +224,13 @@ public final class LinkService implements AutoCloseable {
         List<EventLoop> loops = new ArrayList<>();
         transport.fileLoops().forEach(loop -> loops.add((EventLoop) loop));
         return loops.get(ThreadLocalRandom.current().nextInt(loops.size()));
+    }
+
+    /** All event loops that this service uses. */
+    public List<Executor> loops() {
+        List<Executor> loops = new ArrayList<>(List.of(groupLoop()));
+        transport.fileLoops().forEach(loops::add);
+        return loops;
     }
 
     /** The event loop of this node's groups, on which no file work runs. */

@@ -483,7 +483,10 @@ final class OpenLink implements Link, Stage {
             sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));
         }
         // While this node does not read the link, for its down-limit, it cannot tell whether the peer is silent.
-        liveness.received(connection.channel().config().isAutoRead() ? connection.lastReadNanos() : now);
+        liveness.received(
+                connection.channel().config().isAutoRead() || connection.isPartitioned()
+                        ? connection.lastReadNanos()
+                        : now);
         for (LinkLiveness.Action action : liveness.due(now)) {
             if (!ended) {
                 perform(action, now);

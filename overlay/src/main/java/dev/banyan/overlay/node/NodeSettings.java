@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The validated settings of a node.
@@ -82,6 +83,11 @@ public record NodeSettings(
 
     /** Reads {@code banyan}. */
     public static NodeSettings from(Section banyan) {
+        return from(banyan, UnaryOperator.identity());
+    }
+
+    /** Reads {@code banyan}, and lets {@code network} wrap the configured emulation. */
+    static NodeSettings from(Section banyan, UnaryOperator<EmulatedNetwork> network) {
         Section bulk = banyan.section("bulk");
         // First, so that an unedited template is rejected for its name.
         String name = nodeName(banyan);
@@ -113,7 +119,7 @@ public record NodeSettings(
                 TransferSettings.from(bulk),
                 DiskPoolSettings.from(bulk.section("disk")),
                 OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
-                PlacedNetwork.from(banyan.section("emulation")));
+                network.apply(PlacedNetwork.from(banyan.section("emulation"))));
         Exposure.check(banyan, settings);
         if (settings.sources().requireSignature()
                 && settings.security().credentials().isEmpty()) {

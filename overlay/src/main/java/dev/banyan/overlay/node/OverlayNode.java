@@ -19,6 +19,7 @@ import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.hook.Hooks;
+import dev.banyan.overlay.link.EmulatedNetwork;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.Identity;
 import dev.banyan.overlay.link.LinkCounters;
@@ -55,12 +56,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -275,10 +279,19 @@ public final class OverlayNode implements Overlay {
 
     /** Like {@link #start(Config)}, for a node that may be the issuer. */
     public static OverlayNode start(Config asked, Optional<EnrolmentPort> enrolment) {
+        return start(asked, enrolment, System.getenv(), UnaryOperator.identity());
+    }
+
+    /** @param network wraps the configured emulation */
+    static OverlayNode start(
+            Config asked,
+            Optional<EnrolmentPort> enrolment,
+            Map<String, String> environment,
+            UnaryOperator<EmulatedNetwork> network) {
         NodeConfig.refuseUnknownKeys(asked);
-        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(asked, System.getenv())));
+        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(asked, environment)));
         Section banyan = Section.at(config, "banyan");
-        NodeSettings settings = NodeSettings.from(banyan);
+        NodeSettings settings = NodeSettings.from(banyan, network);
         NodeDirectories.of(banyan, settings).prepare();
         HookProgram.check(banyan.section("receive"));
         Exposure.warn(settings);
@@ -402,6 +415,18 @@ public final class OverlayNode implements Overlay {
     /** Returns the HTTP client, cache and threads for downloads. */
     public FetchResources origins() {
         return origins;
+    }
+
+    /** The event loops and the timer, each of which has one thread. */
+    List<Executor> ownThreads() {
+        List<Executor> threads = new ArrayList<>(links.loops());
+        threads.add(timer);
+        return threads;
+    }
+
+    /** Whether the node has stopped or is stopping. */
+    public boolean isStopped() {
+        return stopped.get();
     }
 
     /** This life of the node. */
