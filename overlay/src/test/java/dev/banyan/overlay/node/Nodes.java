@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -38,11 +39,17 @@ public final class Nodes implements AutoCloseable {
     static final SendOptions SLOWLY = SendOptions.defaults().withLimit(2_400_000);
 
     private final Path directory;
+    private final Function<OverlaySettings, Overlay> starter;
     private final Map<String, Overlay> started = new LinkedHashMap<>();
 
     /** @param directory for files sent and received */
     public Nodes(Path directory) {
+        this(directory, Overlay::start);
+    }
+
+    Nodes(Path directory, Function<OverlaySettings, Overlay> starter) {
         this.directory = directory;
+        this.starter = starter;
     }
 
     /**
@@ -78,7 +85,7 @@ public final class Nodes implements AutoCloseable {
         } else {
             settings = settings.withSeeds(List.of(first().controlAddress()));
         }
-        Overlay overlay = Overlay.start(with.apply(settings));
+        Overlay overlay = starter.apply(with.apply(settings));
         started.put(name, overlay);
         return overlay;
     }
@@ -89,7 +96,7 @@ public final class Nodes implements AutoCloseable {
         List<String> others = names.subList(1, names.size());
         String seed = first().controlAddress();
         List<Overlay> overlays = others.parallelStream()
-                .map(name -> Overlay.start(with.apply(settings(name).withSeeds(List.of(seed)))))
+                .map(name -> starter.apply(with.apply(settings(name).withSeeds(List.of(seed)))))
                 .toList();
         for (int i = 0; i < others.size(); i++) {
             started.put(others.get(i), overlays.get(i));

@@ -80,25 +80,28 @@ class SharedStateTest {
     @Test
     @Tag("long")
     void bothSidesOfAHealedPartitionKnowWhatTheOtherWroteMeanwhile(TestReporter reporter) throws Exception {
-        try (Partition network = new Partition(Math.max(4, MEASURED));
-                Nodes nodes = new Nodes(directory)) {
-            List<String> names = network.names;
-            Nodes.Party party = grow(nodes, names, settings -> network.connect(noticingSilence(settings)));
+        FaultInjector network = new FaultInjector();
+        List<String> names = IntStream.range(0, Math.max(4, MEASURED))
+                .mapToObj(i -> (i % 2 == 0 ? "east-" : "west-") + i)
+                .toList();
+        BiPredicate<String, String> separated = (one, other) -> one.startsWith("east-") != other.startsWith("east-");
+        try (Nodes nodes = new Nodes(directory, network::start)) {
+            Nodes.Party party = grow(nodes, names, SharedStateTest::noticingSilence);
             Map<String, StateTable<Integer>> tables =
                     names.stream().collect(Collectors.toMap(name -> name, name -> table(party.at(name))));
             tables.values().forEach(table -> table.put(1));
             awaitEverywhere(tables, (reader, seen) -> seen.alive());
 
-            network.split(nodes);
+            network.partition(separated);
             tables.values().forEach(table -> table.put(2));
             awaitEverywhere(
                     tables,
-                    (reader, seen) -> Partition.separates(reader, seen.member())
+                    (reader, seen) -> separated.test(reader, seen.member())
                             ? seen.value() == 1 && !seen.alive()
                             : seen.value() == 2 && seen.alive());
 
             long begin = System.nanoTime();
-            network.heal(nodes);
+            network.heal();
             awaitEverywhere(tables, (reader, seen) -> seen.value() == 2 && seen.alive());
             long healedMillis = (System.nanoTime() - begin) / 1_000_000;
             if (MEASURED > 0) {

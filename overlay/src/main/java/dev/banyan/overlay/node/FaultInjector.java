@@ -1,0 +1,111 @@
+package dev.banyan.overlay.node;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.link.EmulatedNetwork;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+
+/** Starts nodes in this JVM and partitions or kills them, for tests. Thread-safe. */
+@SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport
+public final class FaultInjector {
+    /** The current ActorSystem of each core node. Its lock orders the changes. */
+    private final Map<String, ActorSystem<?>> cores = new TreeMap<>();
+
+    private volatile BiPredicate<String, String> separated = (one, other) -> false;
+
+    /** Starts a node that this object can partition and kill. Ignores a join token in the environment. Throws like {@link OverlayNode#start(Config)}. */
+    public OverlayNode start(OverlaySettings settings) {
+        Config config = settings.with("banyan.pekko.remote.artery.advanced.test-mode", true)
+                .config();
+        OverlayNode node = OverlayNode.start(config, Optional.empty(), Map.of(), Network::new);
+        if (!node.settings().edge().isEdge()) {
+            node.followControl(system -> {
+                synchronized (cores) {
+                    cores.put(node.name(), system);
+                    cutControlChannels();
+                }
+            });
+        }
+        return node;
+    }
+
+    /**
+     * Replaces the current partition. Links between separated nodes stay open and deliver nothing, and control messages are lost.
+     *
+     * @param separated whether two nodes, given by name, are separated; symmetric, constant and thread-safe
+     */
+    public void partition(BiPredicate<String, String> separated) {
+        synchronized (cores) {
+            this.separated = separated;
+            cutControlChannels();
+        }
+    }
+
+    /** Ends the partition. */
+    public void heal() {
+        partition((one, other) -> false);
+    }
+
+    /** Like {@link OverlayNode#crash}, but also suppresses the notice that Artery sends when its ActorSystem terminates. */
+    public void kill(OverlayNode node) {
+        synchronized (cores) {
+            ActorSystem<?> dying = node.isStopped() ? null : cores.remove(node.name());
+            if (dying != null) {
+                cores.values().forEach(other -> cut(dying, other.address(), true));
+            }
+        }
+        node.crash();
+    }
+
+    private void cutControlChannels() {
+        cores.forEach((name, system) -> cores.forEach((other, peer) -> {
+            if (!name.equals(other)) {
+                cut(system, peer.address(), separated.test(name, other));
+            }
+        }));
+    }
+
+    private static void cut(ActorSystem<?> system, Address peer, boolean cut) {
+        RemoteActorRefProvider remoting =
+                (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
+        remoting.transport()
+                .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
+                        peer,
+                        ThrottlerTransportAdapter.bothDirection(),
+                        cut
+                                ? ThrottlerTransportAdapter.blackholeThrottleMode()
+                                : ThrottlerTransportAdapter.unthrottledThrottleMode()));
+    }
+
+    /** Adds the partition to a node's configured delays and rates. */
+    private final class Network implements EmulatedNetwork {
+        private final EmulatedNetwork configured;
+
+        Network(EmulatedNetwork configured) {
+            this.configured = configured;
+        }
+
+        @Override
+        public long oneWayNanos(String fromNodeName, String toNodeName) {
+            return configured.oneWayNanos(fromNodeName, toNodeName);
+        }
+
+        @Override
+        public long uplinkBitsPerSecond(String nodeName) {
+            return configured.uplinkBitsPerSecond(nodeName);
+        }
+
+        @Override
+        public boolean isPartitioned(String fromNodeName, String toNodeName) {
+            return separated.test(fromNodeName, toNodeName);
+        }
+    }
+}
