@@ -1,6 +1,7 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.cache.CacheMigration;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
@@ -62,7 +63,14 @@ public final class FetchResources implements AutoCloseable {
     public synchronized Origin origin() {
         Origin known = origin;
         if (known == null) {
-            known = Origin.of(settings);
+            try {
+                known = Origin.of(settings);
+            } catch (NoClassDefFoundError e) {
+                throw new OverlayException(
+                        "downloads need Apache HttpClient 5, but the class path lacks " + e.getMessage()
+                                + "; add org.apache.httpcomponents.client5:httpclient5",
+                        e);
+            }
             origin = known;
         }
         return known;
