@@ -18,6 +18,13 @@
     <dependency>
       <groupId>dev.banyan</groupId>
       <artifactId>banyan-tree-builder</artifactId>
+      <exclusions>
+        <!-- Compression of Pekko's Jackson serializer, which nodes do not enable. -->
+        <exclusion>
+          <groupId>at.yawk.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -27,6 +34,16 @@
         <exclusion>
           <groupId>org.lmdbjava</groupId>
           <artifactId>lmdbjava</artifactId>
+        </exclusion>
+        <!-- Cluster singletons and Pekko's own publish-subscribe. -->
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-cluster-tools_2.13</artifactId>
+        </exclusion>
+        <!-- Reads PEM files for Artery; a node loads its certificates itself. -->
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-pki_2.13</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

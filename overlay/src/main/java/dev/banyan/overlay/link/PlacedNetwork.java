@@ -64,6 +64,9 @@ public final class PlacedNetwork implements EmulatedNetwork {
             throw section.bad(
                     "matrix",
                     "must be a file with a matrix of round-trip times, was '" + file + "': " + e.getMessage());
+        } catch (NoClassDefFoundError e) {
+            throw section.bad(
+                    "matrix", "must be empty without jackson-dataformat-csv on the class path, was '" + file + "'");
         }
     }
 

@@ -44,6 +44,7 @@ interface ControlPlane {
      * @throws dev.banyan.overlay.OverlayException if it cannot start
      */
     static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+        Dependencies.check(settings.edge().isEdge());
         return settings.edge().isEdge()
                 ? EdgeControlPlane.start(settings, config)
                 : ClusterControlPlane.start(settings, tls, config);

@@ -43,6 +43,11 @@ final class PekkoConfig {
     private static final List<String> LOADED_ON_DEMAND = List.of(
             "org.apache.pekko.serialization.SerializationExtension$", "org.apache.pekko.stream.SystemMaterializer$");
 
+    private static final String JACKSON_MODULES = "pekko.serialization.jackson.jackson-modules";
+
+    /** No message has a Scala type. The module is slow to load, and applications may exclude it. */
+    private static final String SCALA_MODULE = "com.fasterxml.jackson.module.scala.DefaultScalaModule";
+
     private PekkoConfig() {}
 
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
@@ -73,16 +78,21 @@ final class PekkoConfig {
                 BuildVersion.get(),
                 VersionCheck.KEY,
                 WireVersions.OWN.toString()));
-        return over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        Config complete = over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        return without(complete, JACKSON_MODULES, List.of(SCALA_MODULE));
     }
 
     /** The configuration of an edge node's local ActorSystem. */
     static Config ofEdge(NodeSettings settings, Config config) {
         Config local = over(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
-        List<String> extensions = local.getStringList(EXTENSIONS).stream()
-                .filter(extension -> !LOADED_ON_DEMAND.contains(extension))
+        return without(local, EXTENSIONS, LOADED_ON_DEMAND);
+    }
+
+    private static Config without(Config config, String key, List<String> unwanted) {
+        List<String> kept = config.getStringList(key).stream()
+                .filter(entry -> !unwanted.contains(entry))
                 .toList();
-        return local.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(extensions));
+        return config.withValue(key, ConfigValueFactory.fromIterable(kept));
     }
 
     private static Config over(Config needed, NodeSettings settings, Config config) {
