@@ -35,7 +35,8 @@ class DocumentationTest {
     Path directory;
 
     static Stream<Path> pages() throws IOException {
-        return Manual.pages().stream().filter(page -> !javaIn(page).isEmpty());
+        // The test kit's own tests compile and run the example of its guide.
+        return Manual.pages().stream().filter(page -> !javaIn(page).isEmpty() && !page.endsWith("guides/testing.md"));
     }
 
     @ParameterizedTest
