@@ -106,6 +106,11 @@
       </dependency>
       <dependency>
         <groupId>dev.banyan</groupId>
+        <artifactId>banyan-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.banyan</groupId>
         <artifactId>banyan-sim</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -466,6 +471,7 @@
         </property>
       </activation>
       <modules>
+        <module>overlay/testkit</module>
         <module>overlay/spring-boot-starter</module>
       </modules>
       <build>
