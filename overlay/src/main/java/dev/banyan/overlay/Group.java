@@ -237,7 +237,7 @@ public interface Group {
      * Returns a handle for a topic. It uses no resources until a publisher or subscription is opened.
      *
      * @param name 1 to 200 characters, not blank
-     * @throws OverlayException if the name is invalid, or this node has left the group
+     * @throws OverlayException if the name is invalid
      */
     <T> Topic<T> topic(String name, TopicCodec<T> codec);
 
@@ -248,7 +248,7 @@ public interface Group {
      * {@code prices.eur.usd}. In {@link #topic}, these characters have no special meaning.
      *
      * @param codec the codec of all matching topics
-     * @throws OverlayException if the pattern is invalid, or this node has left the group
+     * @throws OverlayException if the pattern is invalid
      */
     default <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
         throw new UnsupportedOperationException("Group.topics is not implemented");

@@ -9,25 +9,23 @@ import java.util.function.LongSupplier;
 /**
  * Reports the gaps of a subscription that has no gap listener. A wrong codec turns every message into a gap, so the number of warnings is limited. One thread at a time.
  */
-final class GapLog implements Consumer<Delivery.Gap<?>> {
+final class GapLog {
     private static final int WARNINGS_PER_PERIOD = 10;
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
-    private final String topic;
     private final LongSupplier nanoClock;
     private final Consumer<String> warn;
     private long periodStartNanos;
     private int warnings;
     private long missingCount;
 
-    GapLog(String topic, LongSupplier nanoClock, Consumer<String> warn) {
-        this.topic = topic;
+    GapLog(LongSupplier nanoClock, Consumer<String> warn) {
+
         this.nanoClock = nanoClock;
         this.warn = warn;
     }
 
-    @Override
-    public void accept(Delivery.Gap<?> gap) {
+    void report(String topic, Delivery.Gap<?> gap) {
         missingCount += gap.to() - gap.from() + 1;
         long now = nanoClock.getAsLong();
         if (warnings == 0 || now - periodStartNanos >= PERIOD.toNanos()) {

@@ -4,10 +4,9 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,23 +17,26 @@ final class ListenerSubscription<T> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
 
     private final TopicWiring wiring;
-    private final Consumer<? super Delivery<T>> listener;
+    private final BiConsumer<String, Delivery<T>> listener;
     private final SubscriptionReader<T> reader;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final boolean inEventLoop;
     private volatile boolean cancelled;
 
     private ListenerSubscription(
-            TopicWiring wiring, TopicCodec<T> codec, boolean inEventLoop, Consumer<? super Delivery<T>> listener) {
+            TopicWiring wiring, TopicCodec<T> codec, boolean inEventLoop, BiConsumer<String, Delivery<T>> listener) {
         this.wiring = wiring;
-        this.listener = Objects.requireNonNull(listener, "listener");
+        this.listener = listener;
         this.inEventLoop = inEventLoop;
         this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
     }
 
-    /** Subscribes a listener that may block. */
+    /** Subscribes a listener that may block. It takes the topic and the delivery. */
     static <T> Subscription start(
-            TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            SubscribeOptions options,
+            BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, false, listener);
         subscription.reader.open(options);
         subscription.wake();
@@ -43,7 +45,10 @@ final class ListenerSubscription<T> implements Subscription {
 
     /** Subscribes a listener that runs on the event loop. */
     static <T> Subscription startInEventLoop(
-            TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            SubscribeOptions options,
+            BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, true, listener);
         // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
         // event loop out until the reader is open.
@@ -87,7 +92,7 @@ final class ListenerSubscription<T> implements Subscription {
             while (!cancelled) {
                 Delivery<T> next = reader.next();
                 if (next != null) {
-                    listener.accept(next);
+                    listener.accept(reader.topic(), next);
                 } else if (reader.isClosed()) {
                     break;
                 } else {

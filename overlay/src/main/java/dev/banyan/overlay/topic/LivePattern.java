@@ -8,7 +8,6 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.TopicPattern;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -34,12 +33,8 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Source<TopicDelivery<T>, Subscription> subscribe(SubscribeOptions options) {
-        return Source.fromGraph(new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options)) {
-            @Override
-            TopicDelivery<T> element(String topic, Delivery<T> delivery) {
-                return new TopicDelivery<>(topic, delivery);
-            }
-        });
+        return Source.fromGraph(
+                new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options), TopicDelivery::new));
     }
 
     @Override
@@ -51,13 +46,8 @@ final class LivePattern<T> implements TopicPattern<T> {
     @Override
     public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
         // One log for all topics, so that the limit on warnings does not grow with their number.
-        AtomicReference<String> gapTopic = new AtomicReference<>(pattern());
-        GapLog gaps = new GapLog(
-                pattern(), wiring.runtime().nanoClock(), warning -> LOG.warn("{}: {}", gapTopic.get(), warning));
-        return onMessage(SubscribeOptions.latest(), onMessage, (topic, gap) -> {
-            gapTopic.set(topic);
-            gaps.accept(gap);
-        });
+        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
+        return onMessage(SubscribeOptions.latest(), onMessage, gaps::report);
     }
 
     @Override
@@ -77,12 +67,7 @@ final class LivePattern<T> implements TopicPattern<T> {
     }
 
     private Subscription start(SubscribeOptions options, BiConsumer<String, Delivery<T>> listener) {
-        AtomicReference<String> topic = new AtomicReference<>(pattern());
-        return ListenerSubscription.start(
-                wiring.withTopicListener(topic::set),
-                codec,
-                checked(options),
-                delivery -> listener.accept(Objects.requireNonNull(topic.get()), delivery));
+        return ListenerSubscription.start(wiring, codec, checked(options), listener);
     }
 
     /** A number taken from one topic would silently skip messages of the others. */

@@ -10,6 +10,7 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import java.util.Objects;
 import java.util.concurrent.Flow;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
@@ -60,20 +61,20 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options) {
-        return Source.fromGraph(new SubscriptionSource<>(wiring, codec, options));
+        return Source.fromGraph(
+                new SubscriptionStage<T, Delivery<T>>(wiring, codec, options, (topic, delivery) -> delivery));
     }
 
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
-        return ListenerSubscription.start(wiring, codec, options, listener);
+        Objects.requireNonNull(listener, "listener");
+        return ListenerSubscription.start(wiring, codec, options, (topic, delivery) -> listener.accept(delivery));
     }
 
     @Override
     public Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
-        return onMessage(
-                SubscribeOptions.latest(),
-                onMessage,
-                new GapLog(name(), wiring.runtime().nanoClock(), LOG::warn));
+        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
+        return onMessage(SubscribeOptions.latest(), onMessage, gap -> gaps.report(name(), gap));
     }
 
     @Override
@@ -81,7 +82,7 @@ final class LiveTopic<T> implements Topic<T> {
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return listen(options, dispatch(onMessage, onGap));
+        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, onGap));
     }
 
     @Override
@@ -92,11 +93,11 @@ final class LiveTopic<T> implements Topic<T> {
         return ListenerSubscription.startInEventLoop(wiring, codec, options, dispatch(onMessage, onGap));
     }
 
-    private static <T> Consumer<Delivery<T>> dispatch(
+    private static <T> BiConsumer<String, Delivery<T>> dispatch(
             Consumer<? super Delivery.Message<T>> onMessage, Consumer<? super Delivery.Gap<T>> onGap) {
         Objects.requireNonNull(onMessage, "onMessage");
         Objects.requireNonNull(onGap, "onGap");
-        return delivery -> {
+        return (topic, delivery) -> {
             if (delivery instanceof Delivery.Message<T> message) {
                 onMessage.accept(message);
             } else if (delivery instanceof Delivery.Gap<T> gap) {

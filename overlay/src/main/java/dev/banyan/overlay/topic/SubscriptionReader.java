@@ -88,11 +88,16 @@ final class SubscriptionReader<T> {
             Inbox.Event event = inbox.poll();
             if (event != null) {
                 event.tell(reception);
-                wiring.topicListener().accept(reception.topic());
+
             } else if (inbox.sleep()) {
                 return null;
             }
         }
+    }
+
+    /** The topic of the delivery that {@link #next} has returned last. */
+    String topic() {
+        return reception.topic();
     }
 
     /** Whether nothing more will come. */

@@ -7,6 +7,7 @@ import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
@@ -25,20 +26,25 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
  *
  * @param <E> the element that is emitted for a delivery
  */
-abstract class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedValue<SourceShape<E>, Subscription> {
+final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedValue<SourceShape<E>, Subscription> {
     private final Outlet<E> out = Outlet.create("Subscription.out");
     private final SourceShape<E> shape = SourceShape.of(out);
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final SubscribeOptions options;
+    private final BiFunction<String, Delivery<T>, E> element;
 
-    SubscriptionStage(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options) {
+    /** @param element takes the topic and the delivery */
+    SubscriptionStage(
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            SubscribeOptions options,
+            BiFunction<String, Delivery<T>, E> element) {
         this.wiring = wiring;
         this.codec = codec;
         this.options = options;
+        this.element = element;
     }
-
-    abstract E element(String topic, Delivery<T> delivery);
 
     @Override
     public SourceShape<E> shape() {
@@ -64,12 +70,11 @@ abstract class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterialize
         private final AsyncCallback<NotUsed> end = createAsyncCallback(unused -> completeStage());
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
-        private String topic = wiring.topic();
 
         Logic(Attributes attributes) {
             super(shape);
             this.reader = new SubscriptionReader<>(
-                    wiring.withTopicListener(name -> topic = name),
+                    wiring,
                     codec,
                     undecodable -> goesOn(attributes, undecodable),
                     () -> work.invoke(NotUsed.getInstance()));
@@ -118,7 +123,7 @@ abstract class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterialize
                     return;
                 }
                 if (next != null) {
-                    push(out, element(topic, next));
+                    push(out, element.apply(reader.topic(), next));
                 } else {
                     if (reader.isClosed()) {
                         completeStage();

@@ -98,7 +98,6 @@ public final class Topics {
             throw new OverlayException(
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LivePattern<>(
-                new TopicWiring(pattern, streams, settings, runtime, addressees, filter.key(), name -> {}), codec);
+        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, filter.key()), codec);
     }
 }

@@ -16,14 +16,14 @@ class GapLogTest {
     void aFloodOfGapsIsCountedAndLoggedAtALimitedRate() {
         List<String> warnings = new ArrayList<>();
         AtomicLong now = new AtomicLong();
-        GapLog log = new GapLog("news", now::get, warnings::add);
+        GapLog log = new GapLog(now::get, warnings::add);
         PublisherId publisher = Publishers.idOf(new StreamId("news", FakeStreams.NODE, 4));
 
         for (int number = 1; number <= 1000; number++) {
-            log.accept(new Delivery.Gap<>(publisher, number, number, Delivery.Gap.Reason.UNDECODABLE));
+            log.report("news", new Delivery.Gap<>(publisher, number, number, Delivery.Gap.Reason.UNDECODABLE));
         }
         now.set(Duration.ofMinutes(1).toNanos());
-        log.accept(new Delivery.Gap<>(publisher, 1001, 1005, Delivery.Gap.Reason.SLOW));
+        log.report("news", new Delivery.Gap<>(publisher, 1001, 1005, Delivery.Gap.Reason.SLOW));
 
         assertThat(warnings).hasSize(11);
         assertThat(warnings.get(0)).contains("topic news", "messages 1 to 1", "UNDECODABLE");

@@ -58,14 +58,17 @@ public final class BanyanPeer implements Peer {
             BenchMember.await(publisher.awaitSubscribers(all.size() - 1, AUDIENCE_TIME), "waiting for subscribers");
             outgoing = new Outgoing(publisher);
         } else {
-            own.subscribe(SubscribeOptions.latest(), this::received);
+            // As with JGroups, the library's receiving thread calls the receiver. That counts missing messages itself.
+            BenchMember.await(
+                    own.topic()
+                            .onMessageInEventLoop(SubscribeOptions.latest(), this::received, gap -> {})
+                            .ready(),
+                    "subscribing");
         }
     }
 
-    private void received(Delivery<byte[]> delivery) {
-        if (delivery instanceof Delivery.Message<byte[]> message) {
-            Objects.requireNonNull(receiver).received(ByteBuffer.wrap(message.value()), 0);
-        }
+    private void received(Delivery.Message<byte[]> message) {
+        Objects.requireNonNull(receiver).received(ByteBuffer.wrap(message.value()), 0);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.banyan.bench.live.member;
 
-import com.typesafe.config.ConfigFactory;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
@@ -22,25 +21,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 
 /** A node and the one topic of the benchmarks. */
 public final class BenchMember implements AutoCloseable {
     private static final String GROUP = "bench";
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-
-    /** Where streams of the public API run; the application has no other use for an actor system. Ends with the process. */
-    private static final class Application {
-        static final ActorSystem SYSTEM = ActorSystem.create(
-                "application",
-                ConfigFactory.parseString(
-                                "pekko { actor { provider = local, default-dispatcher.fork-join-executor { parallelism-min = 1,"
-                                        + " parallelism-max = 1 } }, daemonic = on, jvm-shutdown-hooks = off, scheduler.tick-duration = 100ms,"
-                                        + " coordinated-shutdown.run-by-jvm-shutdown-hook = off, logger-startup-timeout = 60s }")
-                        .withFallback(ConfigFactory.load()));
-    }
 
     private final Overlay overlay;
     private @Nullable Group group;
@@ -93,12 +79,10 @@ public final class BenchMember implements AutoCloseable {
 
     /** Tells of each file that arrives from now on, on one thread at a time. */
     public void onReceived(Consumer<ReceivedFile> each) {
-        group().received()
-                .runWith(
-                        Sink.foreach(each::accept)
-                                .mapMaterializedValue(done -> done.whenComplete((ended, error) -> System.err.println(
-                                        "the stream of received files ended: " + (error == null ? "" : error)))),
-                        Application.SYSTEM);
+        group().onReceived(each)
+                .ended()
+                .whenComplete((ended, error) ->
+                        System.err.println("the listener of received files ended: " + (error == null ? "" : error)));
     }
 
     /** Where the node stands. */
