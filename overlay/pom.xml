@@ -279,6 +279,7 @@
                     <!-- The packages below it are internal. -->
                     <includeExclusively>true</includeExclusively>
                     <onlyModified>true</onlyModified>
+                    <postAnalysisScript>${project.basedir}/src/test/api/auto-closeable.groovy</postAnalysisScript>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                   </parameter>
