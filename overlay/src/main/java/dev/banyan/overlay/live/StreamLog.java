@@ -3,6 +3,7 @@ package dev.banyan.overlay.live;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ final class StreamLog {
     private static final int SLAB_BYTES_MIN = 1024;
     private static final int SLAB_BYTES_MAX = 65_536;
     private static final int SEGMENTS_MIN = 8;
+
+    /** Up to this size, a new array costs less than the pool, whose code is slow until it has been compiled. */
+    private static final int UNPOOLED_BYTES_MAX = 16_384;
 
     /** Consecutive bytes in one buffer. */
     private static final class Segment {
@@ -208,7 +212,9 @@ final class StreamLog {
     /** The bytes once more, in an array; the caller owns the buffer. */
     ByteBuf copy(long from, int bytes) {
         requireHeld(from, bytes);
-        ByteBuf copy = allocator.heapBuffer(bytes, bytes);
+        ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
+                ? Unpooled.wrappedBuffer(new byte[bytes]).clear()
+                : allocator.heapBuffer(bytes, bytes);
         for (int i = find(from); copy.isWritable(); i++) {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
