@@ -14,11 +14,13 @@ import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jspecify.annotations.Nullable;
 
 /** JGroups with the tcp.xml it comes with, and no delay in its sockets. */
 public final class JGroupsPeer implements Peer {
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
     private static final String CLUSTER = "bench";
 
     private @Nullable JChannel channel;
@@ -33,6 +35,12 @@ public final class JGroupsPeer implements Peer {
                 address,
                 publisher.isMissingNode() ? address : publisher.path("address").asText());
         ((TCP) opened.getProtocolStack().getTransport()).tcpNodelay(true);
+        if (!publisher.isMissingNode()) {
+            // While many JVMs start, discovery exceeds the default of 2 s, and members would found clusters of their
+            // own. It still ends with the coordinator's first response.
+            GMS membership = opened.getProtocolStack().findProtocol(GMS.class);
+            membership.setJoinTimeout(JOIN_TIMEOUT.toMillis());
+        }
         opened.setReceiver(new org.jgroups.Receiver() {
             @Override
             public void receive(Message message) {
