@@ -14,13 +14,15 @@ import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 
 /** JGroups with the tcp.xml it comes with, and no delay in its sockets. */
 public final class JGroupsPeer implements Peer {
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
-    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String CLUSTER = "bench";
 
     private @Nullable JChannel channel;
@@ -35,12 +37,7 @@ public final class JGroupsPeer implements Peer {
                 address,
                 publisher.isMissingNode() ? address : publisher.path("address").asText());
         ((TCP) opened.getProtocolStack().getTransport()).tcpNodelay(true);
-        if (!publisher.isMissingNode()) {
-            // While many JVMs start, discovery exceeds the default of 2 s, and members would found clusters of their
-            // own. It still ends with the coordinator's first response.
-            GMS membership = opened.getProtocolStack().findProtocol(GMS.class);
-            membership.setJoinTimeout(JOIN_TIMEOUT.toMillis());
-        }
+        extendTimeouts(opened.getProtocolStack(), publisher.isMissingNode());
         opened.setReceiver(new org.jgroups.Receiver() {
             @Override
             public void receive(Message message) {
@@ -50,6 +47,19 @@ public final class JGroupsPeer implements Peer {
         opened.connect(CLUSTER);
         channel = opened;
         return Wire.object().put("address", address);
+    }
+
+    /**
+     * While dozens of JVMs start on a few cores, the defaults of 1 to 2 s drop connections, exclude live members and
+     * split the cluster. None of these timeouts delays a step that succeeds.
+     */
+    private static void extendTimeouts(ProtocolStack stack, boolean isFirst) {
+        int millis = (int) TIMEOUT.toMillis();
+        ((TCP) stack.getTransport()).setSockConnTimeout(millis).setPeerAddrReadTimeout(millis);
+        stack.<VERIFY_SUSPECT2>findProtocol(VERIFY_SUSPECT2.class).setTimeout(millis);
+        if (!isFirst) {
+            stack.<GMS>findProtocol(GMS.class).setJoinTimeout(millis);
+        }
     }
 
     /** As JGroups writes it. */
