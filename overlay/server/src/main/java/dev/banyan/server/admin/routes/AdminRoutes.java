@@ -16,6 +16,7 @@ import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -107,6 +109,11 @@ final class AdminRoutes extends AllDirectives {
     /** As {@link OpenStreams#webSocketsClosed}. */
     CompletableFuture<Void> webSocketsClosed() {
         return streams.webSocketsClosed();
+    }
+
+    /** See {@link OpenStreams#drained}. */
+    CompletableFuture<Done> streamsDrained(Duration timeout) {
+        return streams.drained(timeout);
     }
 
     private Route health() {

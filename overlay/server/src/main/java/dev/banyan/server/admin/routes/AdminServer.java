@@ -41,7 +41,9 @@ public final class AdminServer {
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
                         "banyan-admin-" + address().getPort(),
-                        () -> stop(SHUTDOWN_GRACE));
+                        // Terminating closes a connection whose response has begun, and would cut off the end of a
+                        // stream.
+                        () -> routes.streamsDrained(SHUTDOWN_GRACE).thenCompose(drained -> stop(SHUTDOWN_GRACE)));
         return this;
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,11 +36,18 @@ final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final String END = "{\"end\":true}";
 
+    /** Time for the end of a stream to reach its socket. */
+    private static final Duration LINGER = Duration.ofMillis(250);
+
     private final ActorSystem<?> system;
     private final Materializer materializer;
     private final Duration messageTimeout;
     private final int limit;
     private final AtomicInteger open = new AtomicInteger();
+
+    /** When a stream was last requested or ended. */
+    private volatile long lastChangeNanos = System.nanoTime() - LINGER.toNanos();
+
     /** Each future completes when a WebSocket's input ends. */
     private final Map<Object, CompletableFuture<Done>> openWebSockets = new ConcurrentHashMap<>();
 
@@ -52,6 +60,7 @@ final class OpenStreams extends AllDirectives {
 
     /** Returns the stream, or status 503 if the limit is reached. */
     Route ifBelowLimit(Supplier<Route> stream) {
+        lastChangeNanos = System.nanoTime();
         return open.get() < limit
                 ? stream.get()
                 : complete(Responses.error(
@@ -64,7 +73,10 @@ final class OpenStreams extends AllDirectives {
     /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         open.incrementAndGet();
-        end.whenComplete((done, failure) -> open.decrementAndGet());
+        end.whenComplete((done, failure) -> {
+            lastChangeNanos = System.nanoTime();
+            open.decrementAndGet();
+        });
         return materialized;
     }
 
@@ -104,6 +116,17 @@ final class OpenStreams extends AllDirectives {
         openWebSockets.put(key, closed);
         end.whenComplete((done, failure) -> openWebSockets.remove(key));
         return materialized;
+    }
+
+    /** Completes when no stream is open and the last one has had time to flush, or soon after the timeout. */
+    CompletableFuture<Done> drained(Duration timeout) {
+        boolean isQuiet = open.get() == 0 && System.nanoTime() - lastChangeNanos >= LINGER.toNanos();
+        if (isQuiet || timeout.compareTo(Duration.ZERO) <= 0) {
+            return CompletableFuture.completedFuture(Done.getInstance());
+        }
+        return new CompletableFuture<Done>()
+                .completeOnTimeout(Done.getInstance(), LINGER.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(waited -> drained(timeout.minus(LINGER)));
     }
 
     /** Completes when the clients of all currently open WebSockets have closed them. */
