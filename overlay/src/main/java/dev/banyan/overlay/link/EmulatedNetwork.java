@@ -24,7 +24,7 @@ public interface EmulatedNetwork {
     /** Rate that all bulk links of a node share for what they send; 0 for no bound. */
     long uplinkBitsPerSecond(String nodeName);
 
-    /** Whether a partition currently separates two nodes. What one sends meanwhile arrives when the partition ends, as with TCP. */
+    /** Whether a partition currently separates two nodes. Data sent during a partition arrives when it ends, as with TCP. */
     default boolean isPartitioned(String fromNodeName, String toNodeName) {
         return false;
     }

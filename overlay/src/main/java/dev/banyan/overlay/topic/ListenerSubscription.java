@@ -4,6 +4,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -57,6 +58,21 @@ final class ListenerSubscription<T> implements Subscription {
             subscription.reader.open(options);
         }
         return subscription;
+    }
+
+    /** Returns a listener that passes messages and gaps to their own callbacks, and ignores the ends of publishers. */
+    static <T> BiConsumer<String, Delivery<T>> dispatch(
+            BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
+            BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
+        Objects.requireNonNull(onMessage, "onMessage");
+        Objects.requireNonNull(onGap, "onGap");
+        return (topic, delivery) -> {
+            if (delivery instanceof Delivery.Message<T> message) {
+                onMessage.accept(topic, message);
+            } else if (delivery instanceof Delivery.Gap<T> gap) {
+                onGap.accept(topic, gap);
+            }
+        };
     }
 
     /** Called by the event loop, or by a thread that cancels. */

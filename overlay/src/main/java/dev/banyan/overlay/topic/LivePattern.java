@@ -55,15 +55,7 @@ final class LivePattern<T> implements TopicPattern<T> {
             SubscribeOptions options,
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
-        Objects.requireNonNull(onMessage, "onMessage");
-        Objects.requireNonNull(onGap, "onGap");
-        return start(options, (topic, delivery) -> {
-            if (delivery instanceof Delivery.Message<T> message) {
-                onMessage.accept(topic, message);
-            } else if (delivery instanceof Delivery.Gap<T> gap) {
-                onGap.accept(topic, gap);
-            }
-        });
+        return start(options, ListenerSubscription.dispatch(onMessage, onGap));
     }
 
     private Subscription start(SubscribeOptions options, BiConsumer<String, Delivery<T>> listener) {

@@ -97,12 +97,7 @@ final class LiveTopic<T> implements Topic<T> {
             Consumer<? super Delivery.Message<T>> onMessage, Consumer<? super Delivery.Gap<T>> onGap) {
         Objects.requireNonNull(onMessage, "onMessage");
         Objects.requireNonNull(onGap, "onGap");
-        return (topic, delivery) -> {
-            if (delivery instanceof Delivery.Message<T> message) {
-                onMessage.accept(message);
-            } else if (delivery instanceof Delivery.Gap<T> gap) {
-                onGap.accept(gap);
-            }
-        };
+        return ListenerSubscription.dispatch(
+                (topic, message) -> onMessage.accept(message), (topic, gap) -> onGap.accept(gap));
     }
 }

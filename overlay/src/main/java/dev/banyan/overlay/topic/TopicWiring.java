@@ -7,7 +7,6 @@ import dev.banyan.overlay.live.LiveStreams;
  *
  * @param topic its name, or the text of a pattern
  * @param key what to subscribe to: the name, or the pattern's key
- *
  */
 record TopicWiring(
         String topic,

@@ -11,46 +11,11 @@ import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
-import dev.banyan.overlay.Topic;
-import dev.banyan.overlay.TopicCodec;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The test is the event loop: bytes move when it says so. */
-class LiveBlockingPublisherTest {
-    private final ManualRuntime runtime = new ManualRuntime();
-    private final FakeStreams streams = new FakeStreams(1, 700);
-    private final Topic<String> topic = new Topics(
-                    "g",
-                    streams,
-                    ManualRuntime.settings(
-                            "banyan.topic.publish-buffer = 4 KiB", "banyan.topic.subscriber-buffer = 4 KiB"),
-                    runtime.runtime(),
-                    OnlyMember.A)
-            .topic("news", TopicCodec.text());
-    private final List<String> values =
-            IntStream.range(0, 1000).mapToObj(i -> "message " + i).toList();
-    private final List<String> received = new CopyOnWriteArrayList<>();
-
-    @AfterEach
-    void endStreams() {
-        streams.end();
-    }
-
-    private void pumpUntil(BooleanSupplier condition) {
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            streams.pump();
-            runtime.tell();
-            return condition.getAsBoolean();
-        });
-    }
-
+class LiveBlockingPublisherTest extends SmallBufferTopic {
     @Test
     void waitsForRoomAndFlushesOnClose() {
         topic.onMessage(message -> received.add(message.value()));

@@ -3,56 +3,21 @@ package dev.banyan.overlay.topic;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublishingSubscriber;
 import dev.banyan.overlay.SubscribeOptions;
-import dev.banyan.overlay.Topic;
-import dev.banyan.overlay.TopicCodec;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
-import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Topics with {@link Flow}. The test is the event loop: bytes move when it says so. */
-class TopicFlowTest {
-    private final ManualRuntime runtime = new ManualRuntime();
-    private final FakeStreams streams = new FakeStreams(1, 700);
-    private final Topic<String> topic = new Topics(
-                    "g",
-                    streams,
-                    ManualRuntime.settings(
-                            "banyan.topic.publish-buffer = 4 KiB", "banyan.topic.subscriber-buffer = 4 KiB"),
-                    runtime.runtime(),
-                    OnlyMember.A)
-            .topic("news", TopicCodec.text());
-    private final List<String> values =
-            IntStream.range(0, 1000).mapToObj(i -> "message " + i).toList();
-    private final List<String> received = new CopyOnWriteArrayList<>();
-
-    @AfterEach
-    void endStreams() {
-        streams.end();
-    }
-
-    private void pumpUntil(BooleanSupplier condition) {
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            streams.pump();
-            runtime.tell();
-            return condition.getAsBoolean();
-        });
-    }
-
+/** Topics with {@link Flow}. */
+class TopicFlowTest extends SmallBufferTopic {
     private final class Recorder implements Flow.Subscriber<Delivery<String>> {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         Flow.Subscription subscription;

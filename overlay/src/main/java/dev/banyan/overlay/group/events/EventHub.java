@@ -18,8 +18,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands events to any number of streams and listeners, each with a bounded buffer of its own. What a slow consumer misses is counted
- * and told: by an element in its stream where the events have one for that, else to the owner. Any thread.
+ * Publishes events to streams and listeners, each with its own bounded buffer. Events that a slow consumer misses are counted, and
+ * reported by a placeholder element if the event type has one, or else to the owner. Thread-safe.
  *
  * @param <T> the events
  */
