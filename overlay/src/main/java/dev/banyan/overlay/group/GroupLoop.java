@@ -9,6 +9,7 @@ import dev.banyan.overlay.group.core.LiveFeed;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.link.Alarm;
+import dev.banyan.overlay.link.BufferPools;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;
@@ -21,7 +22,6 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +105,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                 loop,
                 settings.live(),
                 settings.controlBytesMax(),
-                PooledByteBufAllocator.DEFAULT,
+                BufferPools.MESSAGES,
                 host.publisherNumbers()::incrementAndGet,
                 host.nanoClock(),
                 effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(events::publish),

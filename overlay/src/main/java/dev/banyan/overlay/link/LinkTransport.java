@@ -2,8 +2,6 @@ package dev.banyan.overlay.link;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -38,11 +36,6 @@ final class LinkTransport {
 
     private final LinkSettings settings;
     private final boolean epoll;
-    /**
-     * Not Netty's default, the adaptive one: where many received buffers are held for a while (grants in flight, emulated
-     * delay) it searches long lists of chunks. Measured: two thirds of the CPU of the link threads with 32 nodes in a JVM.
-     */
-    private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
     private final Loops loops;
     private final EventLoop groupLoop;
@@ -127,7 +120,7 @@ final class LinkTransport {
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOCATOR, ALLOCATOR)
+                .childOption(ChannelOption.ALLOCATOR, BufferPools.MESSAGES)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
                 .childOption(ChannelOption.RCVBUF_ALLOCATOR, reads());
         if (epoll) {
@@ -143,7 +136,7 @@ final class LinkTransport {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.min(Integer.MAX_VALUE, settings.handshakeTimeout().toMillis()))
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.ALLOCATOR, ALLOCATOR)
+                .option(ChannelOption.ALLOCATOR, BufferPools.MESSAGES)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
                 .option(ChannelOption.RCVBUF_ALLOCATOR, reads());
         if (epoll) {

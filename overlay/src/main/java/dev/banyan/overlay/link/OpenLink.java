@@ -76,6 +76,7 @@ final class OpenLink implements Link, Stage {
                 : Outbound.direct(connection.channel(), this::written);
         if (bulk) {
             connection.channel().pipeline().addFirst(runtime.downLimit());
+            connection.channel().config().setAllocator(BufferPools.FILES);
         }
         this.ahead = new SendAhead(connection.channel(), settings, runtime.now());
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());

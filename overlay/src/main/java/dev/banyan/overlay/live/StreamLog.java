@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import dev.banyan.overlay.link.BufferPools;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -214,7 +215,7 @@ final class StreamLog {
         requireHeld(from, bytes);
         ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
                 ? Unpooled.wrappedBuffer(new byte[bytes]).clear()
-                : allocator.heapBuffer(bytes, bytes);
+                : BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
         for (int i = find(from); copy.isWritable(); i++) {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
