@@ -103,6 +103,7 @@ class DirectoryNodesTest {
     }
 
     @Test
+    @Tag("long")
     void ofTheNextVersionOnlyTheDifferenceIsSent() throws Exception {
         Nodes.Party party = party("difference").receiveEverywhere();
         Path app = Files.createDirectories(directory.resolve("difference").resolve("app"));
@@ -127,6 +128,7 @@ class DirectoryNodesTest {
     }
 
     @Test
+    @Tag("long")
     void membersGoBackToTheVersionBeforeAndForthAgain() throws Exception {
         Nodes.Party party = party("rollback").receiveEverywhere();
         List<Path> versions = new ArrayList<>();

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every feature on edge nodes, with TLS. The tree is a chain of two edge nodes, the core node and another edge node, so edge nodes are
  * root, relay and leaf, and both roles are parent and child of each other.
  */
+@Tag("long")
 class FeaturesOnEdgesTest {
     private static final List<String> CHAIN = List.of("root", "relay", "core", "leaf");
 

@@ -37,6 +37,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -247,6 +248,7 @@ class SignedTransfersTest {
     }
 
     @Test
+    @Tag("long")
     void everyKindOfTransferVerifiesAlsoAtAMemberThatJoinsLater() throws Exception {
         Group build = party.at("build");
         Path piped = nodes.file("piped", 700_000);

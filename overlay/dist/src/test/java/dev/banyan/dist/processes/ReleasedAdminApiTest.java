@@ -19,10 +19,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes and commands still provide the paths, statuses, JSON fields and metrics of every release. */
+@Tag("long")
 class ReleasedAdminApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

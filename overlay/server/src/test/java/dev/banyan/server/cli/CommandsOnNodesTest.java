@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -367,6 +368,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    @Tag("long")
     void publishingFailsWhenTheNodeLeaves() throws IOException {
         StandaloneNode leaving = start("c", "");
         TestConsole writer = new TestConsole();

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeploymentSimulationTest {
@@ -44,6 +45,7 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void allTargetsConvergeAfterCrashesPartitionsAndCompetingCommands() {
         int deployed = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aRollbackSkipsFailedAndRepeatedDeployments() throws IOException {
         cluster.deploy(cluster.build("api", "1")).succeeds();
         Path second = cluster.build("api", "2");
@@ -188,6 +190,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aSentDirectoryIsAdoptedAndThenProtectedUntilTheDeploymentIsRemoved() throws IOException {
         Path build = cluster.build("sent", "1");
         cluster.run("send", build.toString(), "--where", "role=web").succeeds();
@@ -217,6 +220,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void sharedPathsOutliveVersionsAndStartWithWhatWasThere() throws IOException {
         cluster.deploy(cluster.build("site", "1", "web/uploads/logo", "logo")).succeeds();
         Files.writeString(cluster.received("web-1", "site/web/uploads/photo"), "photo");
@@ -262,6 +266,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void dataThatIsWrittenWhileAPathIsNotSharedIsCarriedOver() throws IOException {
         cluster.deploy(cluster.build("blog", "1", "web/index", "index", "web/data/sample", "sample"))
                 .succeeds();
@@ -307,6 +312,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aSendThatStartedBeforeTheFirstDeploymentDoesNotReplaceIt() throws IOException {
         Path slow = cluster.build("raced", "sent");
         byte[] data = new byte[3_000_000];
@@ -368,6 +374,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aFailedDeploymentDoesNotChangeTheTargets() throws IOException {
         first.relabel(new TreeMap<>(Map.of("role", "web", "zone", "a")));
         cluster.deploy(cluster.build("zoned", "1"), "--where", "role=web,zone!=a")
@@ -417,6 +424,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void afterAFailedFirstDeploymentASentVersionRunsAndCanBeRolledBackWhereItWasSent() throws IOException {
         cluster.run("send", cluster.build("mixed", "1").toString(), "--where", "role=web")
                 .succeeds();
@@ -449,6 +457,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberWhoseLabelsChangeDownloadsADelta() throws IOException {
         byte[] data = new byte[2_000_000];
         new Random(1).nextBytes(data);

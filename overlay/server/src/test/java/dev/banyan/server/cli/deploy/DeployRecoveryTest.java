@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deployments while nodes stop and start. */
+@Tag("long")
 class DeployRecoveryTest {
     private static final List<String> WEB = List.of("web-1", "web-2", "web-3", "web-4");
 
@@ -46,7 +47,6 @@ class DeployRecoveryTest {
     }
 
     @Test
-    @Tag("long")
     void theyAlsoConvergeAfterTheDeployersCertificateHasExpired() throws IOException {
         try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {
             addAll(cluster);
@@ -62,7 +62,6 @@ class DeployRecoveryTest {
     }
 
     @Test
-    @Tag("long")
     @Tag("extended")
     void aNewMemberConvergesAfterTheCaHasBeenReplaced() throws IOException {
         try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {

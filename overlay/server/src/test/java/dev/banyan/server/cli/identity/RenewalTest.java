@@ -66,6 +66,7 @@ class RenewalTest {
     }
 
     @Test
+    @Tag("long")
     void theIssuersOwnRenewalKeepsAnEditOfItsTrustedCas() throws Exception {
         try (TokenCluster cluster = new TokenCluster(directory).init()) {
             cluster.stop("issuer");

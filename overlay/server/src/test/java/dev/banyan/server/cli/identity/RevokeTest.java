@@ -146,6 +146,7 @@ class RevokeTest {
     }
 
     @Test
+    @Tag("long")
     void aRevokedNodeStaysOutAfterRestartsAndAtANodeThatWasOfflineUntilItJoinsAnew() throws Exception {
         cluster.init();
         String token = cluster.token();
@@ -252,6 +253,7 @@ class RevokeTest {
     }
 
     @Test
+    @Tag("long")
     void removingACaClosesTheLinksThatReliedOnIt() throws Exception {
         cluster.init();
         cluster.join(cluster.token(), "web").succeeds();
