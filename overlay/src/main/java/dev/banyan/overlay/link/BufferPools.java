@@ -15,8 +15,8 @@ public final class BufferPools {
     private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
 
     /**
-     * For everything except files. Each thread that allocates makes one chunk resident, so this pool's chunks have 512 KiB instead of the
-     * usual 4 MiB. It does not pool larger buffers.
+     * For stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
+     * 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
     public static final ByteBufAllocator MESSAGES = new PooledByteBufAllocator(
             PooledByteBufAllocator.defaultPreferDirect(),
@@ -28,7 +28,7 @@ public final class BufferPools {
             PooledByteBufAllocator.defaultNormalCacheSize(),
             PooledByteBufAllocator.defaultUseCacheForAllThreads());
 
-    /** For the chunks of files, and other large buffers. */
+    /** For the chunks of files, and other large buffers. Packages that do not depend on links use it under Netty's name. */
     public static final ByteBufAllocator FILES = PooledByteBufAllocator.DEFAULT;
 
     private BufferPools() {}
