@@ -22,6 +22,12 @@ final class StreamLog {
     private static final int SLAB_BYTES_MAX = 65_536;
     private static final int SEGMENTS_MIN = 8;
 
+    /**
+     * Smaller pieces are always copied into slabs. Retaining one buffer per 1 KiB message would double the log's direct memory and keep
+     * about 400 bytes of heap objects alive for each message.
+     */
+    private static final int RETAINED_BYTES_MIN = 16_384;
+
     /** Up to this size, a new array costs less than the pool, whose code is slow until it has been compiled. */
     private static final int UNPOOLED_BYTES_MAX = 16_384;
 
@@ -96,7 +102,7 @@ final class StreamLog {
 
     private void appendPart(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        if ((long) length * PIN_FACTOR >= pinned(bytes)) {
+        if (length >= RETAINED_BYTES_MIN && (long) length * PIN_FACTOR >= pinned(bytes)) {
             add(new Segment(end, bytes, length));
             end += length;
             slab = null;
@@ -119,7 +125,8 @@ final class StreamLog {
         while (bytes.isReadable()) {
             Segment target = slab;
             if (target == null || !target.bytes.isWritable()) {
-                slabBytes = target == null ? slabBytes : Math.min(SLAB_BYTES_MAX, 2 * slabBytes);
+                int grownBytes = target == null ? slabBytes : 2 * slabBytes;
+                slabBytes = Math.min(SLAB_BYTES_MAX, Math.max(grownBytes, bytes.readableBytes()));
                 target = new Segment(end, allocator.directBuffer(slabBytes, slabBytes), 0);
                 slab = target;
                 add(target);

@@ -7,6 +7,7 @@ import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -79,6 +80,21 @@ class StreamLogTest {
 
         assertThat(received.refCnt()).isZero();
         log.discard();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1036, 5000, 16_000})
+    void smallMessagesOccupyTheirOwnSizePlusAtMostOneSlab(int messageBytes) {
+        UnpooledByteBufAllocator metered = new UnpooledByteBufAllocator(true);
+        StreamLog log = new StreamLog(metered, 0);
+
+        while (log.end() < 1 << 20) {
+            log.append(metered.directBuffer(2 * messageBytes).writeZero(messageBytes));
+        }
+
+        assertThat(metered.metric().usedDirectMemory()).isBetween(log.end(), log.end() + 65_536);
+        log.discard();
+        assertThat(metered.metric().usedDirectMemory()).isZero();
     }
 
     @Test
