@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership;
 
+import dev.banyan.overlay.membership.core.MemberSearch;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -7,10 +8,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,7 +42,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     private record AskAgain() implements Command {}
 
-    /** A member of the cluster that knows nobody of this group asks another one whom it knows. */
+    /** Asks a cluster member which members of this group it knows. */
     public record MembersAsked(ActorRef<Command> replyTo) implements Command {}
 
     /**
@@ -83,26 +82,14 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /** Enough to find the tree. */
     private static final int TOLD_MAX = 32;
 
-    /**
-     * So many members are asked at once, since a connection to each costs both some milliseconds. Those that are asked may be in other groups
-     * only; then the next ones are, and at last the listing brings the members.
-     */
-    private static final int ASKED_AT_ONCE = 3;
-
     private static final Duration ASK_EVERY = Duration.ofMillis(300);
-    private static final int ASK_ROUNDS_MAX = 10;
 
     private final Wiring wiring;
     private final TimerScheduler<Command> timers;
     private final ClusterMembers members = new ClusterMembers();
     private final ServiceKey<TreeBuilder.Command> key;
+    private final MemberSearch search;
     private List<NodeId> told = List.of();
-    private Set<ActorRef<TreeBuilder.Command>> listed = Set.of();
-    /** Other members by the word of one of them. The listing, which takes seconds to come, has the last word. */
-    private List<NodeId> introduced = List.of();
-
-    private int asked;
-    private int askRounds;
     private boolean settled;
     private boolean agesChanged;
 
@@ -111,6 +98,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         this.wiring = wiring;
         this.timers = timers;
         this.key = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
+        this.search = new MemberSearch(wiring.self());
         this.settled = wiring.settle().filter(Duration::isZero).isPresent();
         context.watch(wiring.tree());
         ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
@@ -148,15 +136,18 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     }
 
     private Behavior<Command> onListed(Listed listed) {
-        this.listed = listed.listing().getServiceInstances(key);
+        search.listed(listed.listing().getServiceInstances(key).stream()
+                .flatMap(ref -> GroupAddress.nodeOf(ref, wiring.self().address()).stream())
+                .toList());
         return tell();
     }
 
     /** The listing may have named somebody before the cluster did, or said how old it is. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.happened(changed.event());
-        if (isAsking()) {
-            ask(changed.event().member());
+        String address = addressOf(changed.event().member());
+        if (!settled && search.tryAsk(address)) {
+            ask(address);
         }
         if (!agesChanged) {
             agesChanged = true;
@@ -181,52 +172,39 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return tell();
     }
 
-    private boolean isAsking() {
-        return !settled && told.isEmpty();
-    }
-
     private Behavior<Command> onAskAgain() {
-        if (isAsking() && ++askRounds < ASK_ROUNDS_MAX) {
-            asked = 0;
-            members.all().stream()
-                    .sorted(Member.ageOrdering())
-                    .skip((askRounds - 1L) * ASKED_AT_ONCE)
-                    .forEach(this::ask);
-        } else {
+        List<String> cluster = members.all().stream()
+                .sorted(Member.ageOrdering())
+                .map(GroupContacts::addressOf)
+                .toList();
+        search.nextRound(cluster).forEach(this::ask);
+        if (search.isFinished()) {
             timers.cancel(new AskAgain());
         }
         return this;
     }
 
-    /** Whoever is not in the group has no such actor, and does not answer. */
-    private void ask(Member member) {
-        String address = hostPort(member.address());
-        if (asked < ASKED_AT_ONCE && !address.equals(wiring.self().address())) {
-            asked++;
-            String path = GroupAddress.contactsPath(getContext().getSystem().name(), wiring.group(), address);
-            ActorRefResolver.get(getContext().getSystem())
-                    .<Command>resolveActorRef(path)
-                    .tell(new MembersAsked(getContext().getSelf()));
-        }
+    /** A node outside the group has no such actor, and does not answer. */
+    private void ask(String address) {
+        String path = GroupAddress.contactsPath(getContext().getSystem().name(), wiring.group(), address);
+        ActorRefResolver.get(getContext().getSystem())
+                .<Command>resolveActorRef(path)
+                .tell(new MembersAsked(getContext().getSelf()));
     }
 
     private Behavior<Command> onMembersAsked(MembersAsked question) {
-        List<NodeId> known = oldestFirst(knownNodes());
+        List<NodeId> known = oldestFirst(search.members());
         question.replyTo().tell(new MembersTold(known.subList(0, Math.min(known.size(), TOLD_MAX))));
         return this;
     }
 
     private Behavior<Command> onMembersTold(MembersTold answer) {
-        if (isAsking()) {
-            introduced = answer.members().stream()
-                    .filter(member -> !member.equals(wiring.self()))
-                    .toList();
-        }
+        search.answered(answer.members());
         return tell();
     }
 
     private Behavior<Command> tell() {
-        List<NodeId> known = knownNodes();
+        List<NodeId> known = search.members();
         boolean knowsOthers = known.stream().anyMatch(c -> !c.equals(wiring.self()));
         if (knowsOthers && members.all().isEmpty()) {
             // The cluster is about to say who is the oldest.
@@ -243,28 +221,11 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /** By age in the cluster; who is not known to be in it yet comes last, by id. */
     private List<NodeId> oldestFirst(List<NodeId> known) {
         TreeMap<String, Member> byAddress = new TreeMap<>();
-        members.all().forEach(m -> byAddress.put(hostPort(m.address()), m));
+        members.all().forEach(m -> byAddress.put(addressOf(m), m));
         List<NodeId> nodes = new ArrayList<>(known);
         nodes.sort(Comparator.<NodeId, Optional<Member>>comparing(
                         n -> Optional.ofNullable(byAddress.get(n.address())), GroupContacts::byAge)
                 .thenComparing(Comparator.naturalOrder()));
-        return nodes;
-    }
-
-    /** Includes the node itself. */
-    private List<NodeId> knownNodes() {
-        List<NodeId> nodes = new ArrayList<>();
-        for (ActorRef<?> ref : listed) {
-            GroupAddress.nodeOf(ref, wiring.self().address()).ifPresent(nodes::add);
-        }
-        if (nodes.stream().allMatch(wiring.self()::equals)) {
-            nodes.addAll(introduced);
-        } else {
-            introduced = List.of();
-        }
-        if (!nodes.contains(wiring.self())) {
-            nodes.add(wiring.self());
-        }
         return nodes;
     }
 
@@ -275,7 +236,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return Member.ageOrdering().compare(a.get(), b.get());
     }
 
-    private static String hostPort(Address address) {
-        return address.getHost().get() + ":" + address.getPort().get();
+    private static String addressOf(Member member) {
+        return ClusterMembers.hostPort(member.address());
     }
 }
