@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * What downloads and readers need of their node.
  *
  * @param origin may create the client, so it is not called on an event loop
- * @param blocking runs reads for streams
+ * @param blocking runs reads for streams, and range requests
  * @param given counts the bytes that clients receive
  */
 public record FetchWiring(

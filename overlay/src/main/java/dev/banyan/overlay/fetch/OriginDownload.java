@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.Retries;
@@ -18,6 +19,12 @@ public final class OriginDownload {
 
     private static final int PART_BYTES = 64 * 1024;
 
+    /** A failure after this many bytes is taken as sporadic, and does not end the use of parallel ranges. */
+    private static final long SPORADIC_AFTER_BYTES = 1L << 30;
+
+    /** Lets an origin that limits connections per client notice that the ranges have been closed. */
+    private static final Duration FALLBACK_PAUSE = Duration.ofMillis(500);
+
     /** Receives the content in order. */
     @FunctionalInterface
     public interface Sink {
@@ -28,6 +35,7 @@ public final class OriginDownload {
     private final OriginContent content;
     private final Retries retries;
     private long position;
+    private boolean triesRanges = true;
 
     private volatile boolean cancelled;
     private volatile long lastDataNanos;
@@ -66,7 +74,38 @@ public final class OriginDownload {
 
     private void copy(Sink sink) throws IOException {
         requireRunning();
-        try (InputStream body = wiring.origin().get().open(content, position)) {
+        Origin origin = wiring.origin().get();
+        Optional<InputStream> ranges =
+                triesRanges ? origin.openParallel(content, position, wiring.blocking()) : Optional.empty();
+        if (ranges.isPresent()) {
+            copyRanges(ranges.get(), sink);
+        } else {
+            drain(origin.open(content, position), sink, false);
+        }
+    }
+
+    /** Origins reject ranges and additional connections with all kinds of errors, so only a single connection can fail the download. */
+    private void copyRanges(InputStream ranges, Sink sink) throws IOException {
+        long start = position;
+        try {
+            drain(ranges, sink, true);
+        } catch (OriginException e) {
+            triesRanges = position - start >= SPORADIC_AFTER_BYTES;
+            if (e.isWorthRetrying() && e.retryAfter().isPresent()) {
+                throw e;
+            }
+            LOG.info(
+                    "{}; continuing from byte {}{}", e.getMessage(), position, triesRanges ? "" : " on one connection");
+            if (position > start) {
+                isExcused = false;
+                wiring.pause().sleep(FALLBACK_PAUSE);
+            }
+        }
+    }
+
+    /** @param expectsPauses whether silence is normal, as it is before each range */
+    private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
+        try (body) {
             long start = position;
             byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
             while (position < content.bytes()) {
@@ -84,7 +123,7 @@ public final class OriginDownload {
                 }
                 position += length;
                 // The last append syncs the file.
-                isExcused = position == content.bytes();
+                isExcused = expectsPauses || position == content.bytes();
                 lastDataNanos = wiring.nanoClock().getAsLong();
                 sink.append(part, length);
             }

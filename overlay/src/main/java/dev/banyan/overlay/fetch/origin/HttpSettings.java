@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
+import dev.banyan.overlay.fetch.origin.core.RangeRules;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
 import dev.banyan.overlay.fetch.origin.core.SignatureParameters;
 import dev.banyan.tree.config.Section;
@@ -30,7 +31,8 @@ public record HttpSettings(
         Duration firstByteTimeout,
         Set<String> linkLocalHosts,
         HostPatterns privateRedirectHosts,
-        SharingRules sharing) {
+        SharingRules sharing,
+        RangeRules ranges) {
 
     /** Reads and checks the section; the environment supplies the proxy and CA variables. */
     public static HttpSettings from(Section section, Map<String, String> environment) {
@@ -60,6 +62,10 @@ public record HttpSettings(
                         .map(host -> host.toLowerCase(Locale.ROOT))
                         .collect(Collectors.toUnmodifiableSet()),
                 new HostPatterns(section.texts("private-redirect-hosts")),
-                new SharingRules(SignatureParameters.parse(section.texts("signature-parameters"))));
+                new SharingRules(SignatureParameters.parse(section.texts("signature-parameters"))),
+                new RangeRules(
+                        section.intBetween(1, RangeRules.CONNECTIONS_MAX, "connections", 8),
+                        section.flag("parallel-with-credentials", false),
+                        section.bytesBetween(1 << 20, Long.MAX_VALUE, "parallel-threshold", 256 << 20)));
     }
 }

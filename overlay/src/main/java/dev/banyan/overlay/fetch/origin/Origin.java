@@ -3,6 +3,7 @@ package dev.banyan.overlay.fetch.origin;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.RangeRules;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.HttpStatus;
@@ -27,6 +30,16 @@ public final class Origin implements AutoCloseable {
     /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A slower origin gets its full time on the single connection that replaces the ranges. */
+    private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Buffered ranges occupy at most the maximum heap divided by this. */
+    private static final int RANGE_HEAP_DIVISOR = 8;
+
+    private final Semaphore rangePermits = new Semaphore((int) Math.min(
+            RangeRules.CONNECTIONS_MAX,
+            Runtime.getRuntime().maxMemory() / RANGE_HEAP_DIVISOR / RangeRules.RANGE_BYTES_MAX));
+    private final RangeRules ranges;
     private final HttpTransport transport;
     private final Routes routes;
     private final SharingRules rules;
@@ -45,6 +58,7 @@ public final class Origin implements AutoCloseable {
         this.transport = transport;
         this.routes = routes;
         this.rules = settings.sharing();
+        this.ranges = settings.ranges();
         this.timeout = settings.firstByteTimeout();
         this.logins = logins;
     }
@@ -231,6 +245,31 @@ public final class Origin implements AutoCloseable {
             }
         }
         throw OriginException.changed(request.url());
+    }
+
+    /**
+     * Like {@link #open}, but over several connections. A read fails if any range fails; {@link #open} may then still succeed. One thread reads
+     * the stream, and closes it with {@link InputStream#close}.
+     *
+     * @param threads runs each range on a thread of its own
+     * @return empty if {@link RangeRules} excludes the content, or other downloads occupy the buffers
+     */
+    public Optional<InputStream> openParallel(OriginContent content, long offset, Executor threads) {
+        long remainingBytes = content.bytes() - offset;
+        // One range at a time would be slower than one response.
+        if (!ranges.applyTo(content.request(), content.representation(), remainingBytes)
+                || rangePermits.availablePermits() < 2
+                || !rangePermits.tryAcquire()) {
+            return Optional.empty();
+        }
+        Duration limit = RANGE_TIMEOUT.compareTo(timeout) < 0 ? RANGE_TIMEOUT : timeout;
+        RangeRequests requests = new RangeRequests(
+                content, rules, routes, request -> new RedirectChain(transport, routes, request, logins, limit));
+        return Optional.of(new ParallelBody(
+                requests,
+                offset,
+                new ParallelBody.Resources(
+                        ranges.connections(), ranges.rangeBytes(remainingBytes), rangePermits, threads)));
     }
 
     private static InputStream skip(OriginRequest request, OriginAnswer answer, long bytes) throws OriginException {

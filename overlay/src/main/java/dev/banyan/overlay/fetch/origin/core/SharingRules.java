@@ -185,11 +185,18 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** The headers that request content from an offset on; none for offset 0. */
     public static Map<String, String> resumeHeaders(Representation content, long offset) {
+        return offset > 0 ? conditionalRange(content, offset + "-") : new TreeMap<>();
+    }
+
+    /** The headers that request a positive number of bytes at an offset. */
+    public static Map<String, String> rangeHeaders(Representation content, long offset, int bytes) {
+        return conditionalRange(content, offset + "-" + (offset + bytes - 1));
+    }
+
+    private static Map<String, String> conditionalRange(Representation content, String range) {
         TreeMap<String, String> headers = new TreeMap<>();
-        if (offset > 0) {
-            headers.put("Range", "bytes=" + offset + "-");
-            content.validator().flatMap(Validator::ifRange).ifPresent(value -> headers.put("If-Range", value));
-        }
+        headers.put("Range", "bytes=" + range);
+        content.validator().flatMap(Validator::ifRange).ifPresent(value -> headers.put("If-Range", value));
         return headers;
     }
 }

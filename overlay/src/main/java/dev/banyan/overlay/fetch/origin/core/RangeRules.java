@@ -1,0 +1,47 @@
+package dev.banyan.overlay.fetch.origin.core;
+
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Decides which downloads use parallel range requests, and how large the ranges are.
+ *
+ * @param connections per download; 1 to {@link #CONNECTIONS_MAX}, where 1 disables range requests
+ * @param withCredentials whether clients' credentials are known to outlast their downloads
+ * @param thresholdBytes smaller downloads use one connection; positive
+ */
+public record RangeRules(int connections, boolean withCredentials, long thresholdBytes) {
+    /** For one download, and for all parallel downloads of a node. */
+    public static final int CONNECTIONS_MAX = 16;
+
+    /** Each connection buffers one range on the heap. */
+    public static final int RANGE_BYTES_MAX = 8 << 20;
+
+    /** Members receive the content in order, so ranges that are buffered delay them. This limits the delay to 1/16 of the download. */
+    private static final int RANGES_PER_CONNECTION_MIN = 16;
+
+    /** Any other header may carry a token. */
+    private static final Set<String> PUBLIC_HEADERS =
+            Set.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
+
+    /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
+    public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
+        return connections > 1
+                && remainingBytes >= thresholdBytes
+                && content.identity().isPresent()
+                && (withCredentials || !mayExpire(request));
+    }
+
+    /** Origins check credentials when a request starts. One long response outlives a token, but a series of requests does not. */
+    private static boolean mayExpire(OriginRequest request) {
+        return request.url().query().isPresent()
+                || request.url().credentials().isPresent()
+                || !request.headers().keySet().stream()
+                        .allMatch(name -> PUBLIC_HEADERS.contains(name.toLowerCase(Locale.ROOT)));
+    }
+
+    /** Returns the size of a range, from 1 to {@link #RANGE_BYTES_MAX}. */
+    public int rangeBytes(long remainingBytes) {
+        return (int) Math.max(1, Math.min(RANGE_BYTES_MAX, remainingBytes / connections / RANGES_PER_CONNECTION_MIN));
+    }
+}
