@@ -127,6 +127,11 @@ public final class FetchResult implements FetchedContent {
         return result;
     }
 
+    /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
+    public static boolean matches(FetchedContent content, Representation described) {
+        return described.version().map(Sha256::hex).equals(Optional.of(content.version()));
+    }
+
     private static String identityOf(Representation found) {
         return found.version().orElseGet(() -> UUID.randomUUID().toString());
     }

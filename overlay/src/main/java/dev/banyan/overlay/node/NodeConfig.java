@@ -46,6 +46,7 @@ public final class NodeConfig {
             "banyan.labels",
             "banyan.pekko",
             "banyan.emulation.places",
+            "banyan.mirror.http",
             "banyan.mirror.ports",
             "banyan.tree.sim",
             "banyan.tree.forest");

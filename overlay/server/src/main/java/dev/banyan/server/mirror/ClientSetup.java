@@ -8,19 +8,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates the configuration files that make a container client pull through the mirror. */
 public final class ClientSetup {
-    /** A container client. */
+    /** A client of a mirror. */
     public enum Client {
         /** Also under Kubernetes. */
         CONTAINERD,
         /** The Docker engine. */
         DOCKER,
         /** Also CRI-O, buildah and skopeo. */
-        PODMAN
+        PODMAN,
+        /** The huggingface_hub library and the programs that use it. */
+        HUGGINGFACE,
+        /** Debian's package manager. */
+        APT,
+        /** Apache Maven. */
+        MAVEN,
+        /** Also any other HTTP client. */
+        CURL;
+
+        /** Whether this client uses the registry mirror, as opposed to the HTTP mirror. */
+        public boolean pullsImages() {
+            return this == CONTAINERD || this == DOCKER || this == PODMAN;
+        }
     }
 
     private final MirrorSettings settings;
@@ -47,6 +61,10 @@ public final class ClientSetup {
             case CONTAINERD -> setup.containerd();
             case DOCKER -> setup.docker();
             case PODMAN -> setup.podman();
+            case HUGGINGFACE -> setup.eachOrigin(HttpClientSetup::huggingFace);
+            case APT -> setup.eachOrigin(HttpClientSetup::apt);
+            case MAVEN -> setup.eachOrigin(HttpClientSetup::maven);
+            case CURL -> setup.eachOrigin(HttpClientSetup::curl);
         }
         return List.copyOf(setup.lines);
     }
@@ -60,6 +78,10 @@ public final class ClientSetup {
 
     private void add(String... more) {
         lines.addAll(List.of(more));
+    }
+
+    private void eachOrigin(Function<HttpClientSetup, List<String>> snippet) {
+        settings.http().forEach((port, origin) -> lines.addAll(snippet.apply(new HttpClientSetup(port, origin))));
     }
 
     private void containerd() {

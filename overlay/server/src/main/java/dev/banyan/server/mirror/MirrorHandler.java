@@ -46,10 +46,9 @@ final class MirrorHandler implements HttpHandler {
                     Status.METHOD_NOT_ALLOWED,
                     "UNSUPPORTED",
                     "the mirror is read-only; push to the registry");
-        } else if (!LOOPBACK.matcher(exchange.header("Host").orElse("")).matches()) {
-            // DNS rebinding: a web page can make its own host name resolve to this address.
+        } else if (!isAddressedAsLoopback(exchange)) {
             ErrorResponse.send(exchange, Status.FORBIDDEN, "DENIED", "address the mirror as 127.0.0.1 or localhost");
-        } else if (exchange.header("User-Agent").equals(Optional.of("banyan"))) {
+        } else if (isFromNode(exchange)) {
             ErrorResponse.send(
                     exchange,
                     Status.LOOP_DETECTED,
@@ -61,6 +60,15 @@ final class MirrorHandler implements HttpHandler {
         } else {
             route(new Pull(exchange, clients.apply(registry.get())));
         }
+    }
+
+    /** Prevents DNS rebinding: a web page can make its own host name resolve to this address. */
+    static boolean isAddressedAsLoopback(HttpExchange exchange) {
+        return LOOPBACK.matcher(exchange.header("Host").orElse("")).matches();
+    }
+
+    static boolean isFromNode(HttpExchange exchange) {
+        return exchange.header("User-Agent").equals(Optional.of("banyan"));
     }
 
     /** The registry of this port, or the configured one that the client names. */

@@ -5,6 +5,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
 import dev.banyan.server.http.HttpServer;
 import java.io.IOException;
@@ -12,15 +13,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The registry mirror of a node, on the loopback address. It does not depend on the ActorSystem, so pulls continue while the node replaces
+ * The registry and HTTP mirrors of a node, on the loopback address. It does not depend on the ActorSystem, so pulls continue while the node replaces
  * that.
  */
 public final class MirrorServer implements AutoCloseable {
@@ -31,11 +35,10 @@ public final class MirrorServer implements AutoCloseable {
     private static final HttpLimits LIMITS = new HttpLimits(
             512, 256, HEADER_BYTES_MAX, Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofMinutes(10));
 
-    private final Optional<HttpServer> server;
+    /** One per kind of mirror, so that an HTTP origin that hangs cannot occupy the threads of image pulls. */
+    private final List<HttpServer> servers = new ArrayList<>();
 
-    private MirrorServer(Optional<HttpServer> server) {
-        this.server = server;
-    }
+    private MirrorServer() {}
 
     /**
      * Binds the configured ports, if any, and starts serving.
@@ -58,34 +61,44 @@ public final class MirrorServer implements AutoCloseable {
             BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch,
             Function<String, CompletionStage<FetchedContent>> kept,
             FetchResources origins) {
-        if (!settings.isOn()) {
-            return new MirrorServer(Optional.empty());
+        MirrorServer mirror = new MirrorServer();
+        if (settings.isOn()) {
+            Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
+            Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
+            Function<Registry, RegistryClient> clients =
+                    registry -> known.computeIfAbsent(registry, absent -> new RegistryClient(absent, origins, fetch));
+            mirror.listen(
+                    "banyan-mirror", settings.allPorts(), port -> new MirrorHandler(settings, port, clients, tags));
         }
-        HttpServer server = new HttpServer("banyan-mirror", LIMITS);
-        MirrorServer mirror = new MirrorServer(Optional.of(server));
-        Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
-        Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
-        Function<Registry, RegistryClient> clients =
-                registry -> known.computeIfAbsent(registry, absent -> new RegistryClient(absent, origins, fetch));
-        for (int port : settings.allPorts()) {
+        if (!settings.http().isEmpty()) {
+            mirror.listen(
+                    "banyan-http-mirror",
+                    settings.http().keySet(),
+                    port -> new HttpMirrorHandler(
+                            Objects.requireNonNull(settings.http().get(port)), origins::origin, fetch));
+        }
+        return mirror;
+    }
+
+    private void listen(String name, Collection<Integer> ports, Function<Integer, HttpHandler> handlers) {
+        HttpServer server = new HttpServer(name, LIMITS);
+        servers.add(server);
+        for (int port : ports) {
             try {
-                server.listen(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                        new MirrorHandler(settings, port, clients, tags));
+                server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), handlers.apply(port));
             } catch (IOException e) {
-                mirror.close();
+                close();
                 throw new OverlayException(
                         "the mirror cannot listen on port " + port + " (banyan.mirror): " + e.getMessage()
                                 + "; check whether another process uses it",
                         e);
             }
         }
-        return mirror;
     }
 
-    /** Aborts all pulls in progress; clients fall back to the registry. */
+    /** Aborts all responses in progress. */
     @Override
     public void close() {
-        server.ifPresent(HttpServer::close);
+        servers.forEach(HttpServer::close);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,9 +19,14 @@ import org.slf4j.LoggerFactory;
  * @param registries that clients may name there, by name
  * @param ports those where each stands for one registry
  * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
+ * @param http the origins of the HTTP mirror, by port
  */
 public record MirrorSettings(
-        int port, SortedMap<String, Registry> registries, SortedMap<Integer, Registry> ports, boolean withoutOrigin) {
+        int port,
+        SortedMap<String, Registry> registries,
+        SortedMap<Integer, Registry> ports,
+        boolean withoutOrigin,
+        SortedMap<Integer, MirroredOrigin> http) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -29,7 +35,7 @@ public record MirrorSettings(
     public static MirrorSettings from(Section section) {
         TreeMap<String, Registry> registries = new TreeMap<>();
         for (String text : section.texts("registries")) {
-            Registry registry = registry(section, "registries", text);
+            Registry registry = parse(section, "registries", text, Registry::parse);
             Registry other = registries.put(registry.name(), registry);
             if (other != null && !other.base().equals(registry.base())) {
                 LOG.warn(
@@ -39,26 +45,42 @@ public record MirrorSettings(
                         other.base());
             }
         }
-        TreeMap<Integer, Registry> ports = new TreeMap<>();
-        for (Map.Entry<String, String> entry : section.textsByName("ports").entrySet()) {
-            String port = entry.getKey();
-            boolean isPort = port.matches("[1-9][0-9]{0,4}") && Integer.parseInt(port) <= PORT_MAX;
-            if (!isPort) {
-                throw section.bad(
-                        "ports", "must have port numbers as keys, such as \"5001\" = \"ghcr.io\", was '" + port + "'");
-            }
-            ports.put(Integer.valueOf(port), registry(section, "ports", entry.getValue()));
-        }
+        SortedMap<Integer, Registry> ports = byPort(section, "ports", "ghcr.io", Registry::parse);
+        // A configuration may reset the section and list only the keys of an earlier release.
+        SortedMap<Integer, MirroredOrigin> http = section.has("http")
+                ? byPort(section, "http", "https://huggingface.co", MirroredOrigin::parse)
+                : new TreeMap<>();
         int port = section.intBetween(0, PORT_MAX, "port");
         if (port > 0 && registries.isEmpty()) {
             throw section.bad("registries", "must list the registries to serve on port " + port + ", was empty");
         }
-        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false));
+        for (int taken : http.keySet()) {
+            if (taken == port || ports.containsKey(taken)) {
+                throw section.bad("http", "port " + taken + " already serves a registry; choose another port");
+            }
+        }
+        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false), http);
     }
 
-    private static Registry registry(Section section, String key, String text) {
+    private static <T> SortedMap<Integer, T> byPort(
+            Section section, String key, String example, Function<String, T> parser) {
+        TreeMap<Integer, T> values = new TreeMap<>();
+        for (Map.Entry<String, String> entry : section.textsByName(key).entrySet()) {
+            String port = entry.getKey();
+            boolean isPort = port.matches("[1-9][0-9]{0,4}") && Integer.parseInt(port) <= PORT_MAX;
+            if (!isPort) {
+                throw section.bad(
+                        key,
+                        "must have port numbers as keys, such as \"5001\" = \"" + example + "\", was '" + port + "'");
+            }
+            values.put(Integer.valueOf(port), parse(section, key, entry.getValue(), parser));
+        }
+        return values;
+    }
+
+    private static <T> T parse(Section section, String key, String text, Function<String, T> parser) {
         try {
-            return Registry.parse(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw section.bad(key, String.valueOf(e.getMessage()));
         }
@@ -71,7 +93,7 @@ public record MirrorSettings(
                 .findFirst();
     }
 
-    /** All ports to listen on. */
+    /** The ports of the registry mirror. */
     List<Integer> allPorts() {
         List<Integer> all = new ArrayList<>(ports.keySet());
         if (port > 0) {
@@ -80,7 +102,7 @@ public record MirrorSettings(
         return all;
     }
 
-    /** Whether there is a mirror at all. */
+    /** Whether the registry mirror is enabled. */
     public boolean isOn() {
         return !allPorts().isEmpty();
     }

@@ -10,8 +10,6 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -118,14 +116,10 @@ final class Pull {
     }
 
     private Map<String, String> headers(String... more) {
-        Map<String, String> headers = new HashMap<>();
-        Stream.concat(Stream.of("Accept", "Authorization"), Stream.of(more)).forEach(name -> {
-            List<String> lines = exchange.headers(name);
-            if (!lines.isEmpty()) {
-                headers.put(name, String.join(", ", lines));
-            }
-        });
-        return headers;
+        return MirroredHeaders.ofRequest(
+                exchange,
+                Stream.concat(Stream.of("Accept", "Authorization"), Stream.of(more))
+                        .toList());
     }
 
     /** @param discard releases a result that arrives after the wait has ended */

@@ -38,6 +38,11 @@ final class Relay {
                 exchange.responseHeaders().set(name, values);
             }
         }
+        sendBody(exchange, answer);
+    }
+
+    /** Like {@link #send}, with the header fields that the caller has set. */
+    static void sendBody(HttpExchange exchange, OriginAnswer answer) throws IOException {
         exchange.respond(answer.status(), length(answer));
         if (exchange.isHead()) {
             return;

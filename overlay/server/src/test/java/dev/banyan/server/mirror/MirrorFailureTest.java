@@ -151,8 +151,8 @@ class MirrorFailureTest {
         if (mirror != null) {
             mirror.close();
         }
-        MirrorSettings settings =
-                new MirrorSettings(0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin);
+        MirrorSettings settings = new MirrorSettings(
+                0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin, new TreeMap<>());
         mirror = MirrorServer.start(settings, this::fetch, key -> notShared(), origins);
     }
 

@@ -304,7 +304,17 @@ public final class Origin implements AutoCloseable {
                 .follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
     }
 
-    private OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
+    /** Returns what a successful response to the request proves about its content. */
+    public Representation describe(OriginRequest request, OriginAnswer answer) {
+        return rules.describe(request, answer.head());
+    }
+
+    /**
+     * Like {@link #ask}, with headers that do not select the content.
+     *
+     * @param extra sent to every server of a redirect chain, so they must not contain credentials
+     */
+    public OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
         return new RedirectChain(transport, routes, request, logins, timeout)
                 .follow(method, extra, routes.toRequested(request.url()));
     }

@@ -12,13 +12,28 @@ import java.util.OptionalLong;
 /** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
     private final ResponseHead head;
+    private final ResponseHead requestedHead;
     private final Routes.Route route;
     private final HttpTransport.Body body;
 
     OriginAnswer(ResponseHead head, Routes.Route route, HttpTransport.Body body) {
+        this(head, head, route, body);
+    }
+
+    private OriginAnswer(ResponseHead head, ResponseHead requestedHead, Routes.Route route, HttpTransport.Body body) {
         this.head = head;
+        this.requestedHead = requestedHead;
         this.route = route;
         this.body = body;
+    }
+
+    OriginAnswer withRequestedHead(ResponseHead requested) {
+        return new OriginAnswer(head, requested, route, body);
+    }
+
+    /** All lines of a header in the last response of the requested server, which may have been a redirect to another server. */
+    public List<String> headersOfRequestedServer(String name) {
+        return requestedHead.lines(name);
     }
 
     ResponseHead head() {

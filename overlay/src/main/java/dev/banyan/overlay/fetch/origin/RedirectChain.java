@@ -64,6 +64,7 @@ final class RedirectChain {
         requireValidHeaders();
         HttpUrl url = request.url();
         Routes.Route route = first;
+        ResponseHead requested = null;
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
             OriginAnswer answer;
             try {
@@ -72,9 +73,12 @@ final class RedirectChain {
             } catch (OriginException e) {
                 throw request.url().sharesCredentialsWith(url) ? e : e.at(url);
             }
+            if (requested == null || request.url().sharesCredentialsWith(url)) {
+                requested = answer.head();
+            }
             Optional<String> location = answer.header("Location");
             if (!REDIRECTS.contains(answer.status()) || location.isEmpty()) {
-                return answer;
+                return answer.withRequestedHead(requested);
             }
             answer.close();
             cookies.store(url, answer.headers("Set-Cookie"));

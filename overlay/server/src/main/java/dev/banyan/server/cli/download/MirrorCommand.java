@@ -23,13 +23,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan mirror}: the client side of a node's registry mirror. */
+/** {@code banyan mirror}: the client side of a node's mirrors. */
 @Command(
         name = "mirror",
         description = {
-            "Configure container runtimes to pull through a node.",
-            "A node can act as a pull-through cache for container registries. Enable it with the"
-                    + " banyan.mirror settings, then point the runtime at it."
+            "Configure clients to download through a node.",
+            "A node can act as a pull-through cache for container registries and HTTP origins. Enable it with the"
+                    + " banyan.mirror settings, then point the client at it."
         },
         footer = {"banyan mirror setup containerd"})
 public final class MirrorCommand {
@@ -44,15 +44,15 @@ public final class MirrorCommand {
     @Command(
             name = "setup",
             description = {
-                "Print the mirror configuration for a container runtime.",
-                "Prints the path and content of each file that the runtime needs, and writes nothing without --write. The"
+                "Print the mirror configuration for a client.",
+                "Prints the files or variables that the client needs, and writes nothing without --write. The"
                         + " node does not have to be running."
             },
             footer = {"banyan mirror setup containerd", "banyan mirror setup podman --node /etc/banyan/node.conf"})
     void setup(
             @Parameters(
                             paramLabel = "CLIENT",
-                            description = "The runtime, in upper or lower case: ${COMPLETION-CANDIDATES}.")
+                            description = "The client, in upper or lower case: ${COMPLETION-CANDIDATES}.")
                     ClientSetup.Client client,
             @Option(
                             names = "--node",
@@ -69,7 +69,11 @@ public final class MirrorCommand {
                     Path directory) {
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
         MirrorSettings settings = MirrorSettings.from(banyan.section("mirror"));
-        if (!settings.isOn()) {
+        if (!client.pullsImages() && settings.http().isEmpty()) {
+            throw new CommandFailedException("the HTTP mirror is not enabled in " + config
+                    + "; name an origin, such as banyan.mirror.http { \"5010\" = \"https://huggingface.co\" }");
+        }
+        if (client.pullsImages() && !settings.isOn()) {
             throw new CommandFailedException("the registry mirror is not enabled in " + config
                     + "; set banyan.mirror.port and banyan.mirror.registries, or banyan.mirror.ports");
         }

@@ -1,0 +1,37 @@
+package dev.banyan.server.mirror;
+
+import java.util.List;
+
+/** The configuration that points a client at one port of the HTTP mirror. */
+record HttpClientSetup(int port, MirroredOrigin origin) {
+    private String mirror() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    List<String> huggingFace() {
+        return List.of(
+                "# If the hub is " + origin.base() + ":", "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1");
+    }
+
+    List<String> apt() {
+        return List.of(
+                "# In /etc/apt/sources.list and sources.list.d, replace " + origin.base() + " with " + mirror() + ":",
+                "deb " + mirror() + " SUITE COMPONENT");
+    }
+
+    List<String> maven() {
+        return List.of(
+                // XML comments must not contain two hyphens in a row.
+                "<!-- In <mirrors> of ~/.m2/settings.xml. Set mirrorOf to the ID of the repository "
+                        + origin.base().replace("--", "-%2D") + " -->",
+                "<mirror>",
+                "  <id>banyan-" + port + "</id>",
+                "  <mirrorOf>central</mirrorOf>",
+                "  <url>" + mirror() + "</url>",
+                "</mirror>");
+    }
+
+    List<String> curl() {
+        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH");
+    }
+}

@@ -1,0 +1,67 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.http.HttpHandler;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the requests on one port of the HTTP mirror, and reports failures as plain text.
+ *
+ * @param fetch downloads content through the group
+ */
+record HttpMirrorHandler(
+        MirroredOrigin mirrored,
+        Supplier<Origin> origin,
+        BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch)
+        implements HttpHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        Optional<URI> uri = mirrored.resolve(exchange.uri());
+        if (!exchange.method().equals("GET") && !exchange.isHead()) {
+            exchange.responseHeaders().set("Allow", "GET, HEAD");
+            reject(exchange, Status.METHOD_NOT_ALLOWED, "the mirror is read-only; send this request to the origin");
+        } else if (!MirrorHandler.isAddressedAsLoopback(exchange)) {
+            reject(exchange, Status.FORBIDDEN, "the mirror is not a proxy; address it as 127.0.0.1 or localhost");
+        } else if (MirrorHandler.isFromNode(exchange)) {
+            reject(
+                    exchange,
+                    Status.LOOP_DETECTED,
+                    "request loop: use the origin's URL in banyan.mirror.http and with 'banyan get'");
+        } else if (uri.isEmpty()) {
+            reject(exchange, Status.BAD_REQUEST, "the request target must be a path without '..' segments");
+        } else {
+            serve(exchange, uri.get());
+        }
+    }
+
+    private void serve(HttpExchange exchange, URI uri) throws IOException {
+        try {
+            new MirroredRequest(exchange, uri, this).serve();
+        } catch (IOException e) {
+            if (exchange.isCommitted()) {
+                throw e;
+            }
+            LOG.warn("mirror of {}: {}", mirrored.base(), e.getMessage());
+            exchange.responseHeaders().clear();
+            reject(exchange, Status.BAD_GATEWAY, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void reject(HttpExchange exchange, int status, String message) throws IOException {
+        exchange.responseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+        exchange.respond(status, (message + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+}
