@@ -26,12 +26,16 @@ public record TextFile(String text, Charset charset) {
      * @throws IOException if the file cannot be read, is larger or no text; the reason names the line and what to do
      */
     public static TextFile read(Path file, int bytesMax) throws IOException {
-        byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(bytesMax);
-            if (in.read() >= 0) {
-                throw new IOException("is larger than " + bytesMax + " bytes");
-            }
+            return read(in, bytesMax);
+        }
+    }
+
+    /** As {@link #read(Path, int)}, from a stream, which stays open. */
+    public static TextFile read(InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax);
+        if (in.read() >= 0) {
+            throw new IOException("is larger than " + bytesMax + " bytes");
         }
         if (bytes.length > 3 && bytes[0] == 'P' && bytes[1] == 'K' && bytes[2] < ' ') {
             throw new IOException("is an office document or an archive, not a text file; save it as plain text or CSV");

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.download;
 
-import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
@@ -9,7 +8,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
-import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -20,6 +19,7 @@ import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Durations;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,7 +31,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,6 +54,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "banyan get https://example.org/model.bin",
             "banyan get https://example.org/data.tar -o - | tar x",
+            "banyan get -i urls.txt --output-dir models",
             "banyan get https://example.org/app.tar -H \"Authorization: Bearer $TOKEN\""
         })
 public final class GetCommand implements Runnable {
@@ -62,14 +62,10 @@ public final class GetCommand implements Runnable {
 
     private final Console console;
     private final OutputStream stdout;
-    /** A shutdown hook that tells the user that the node continues the download. */
-    private final Thread exitNotice;
-
+    private final InputStream stdin;
     private final Map<String, String> environment;
-    /** Created only if the command downloads from the origin itself. */
-    private @Nullable Origin origin;
 
-    @Parameters(paramLabel = "URL", description = "An http:// or https:// URL.")
+    @Parameters(paramLabel = "URL", arity = "0..1", description = "An http:// or https:// URL.")
     private String url = "";
 
     @Option(
@@ -104,8 +100,17 @@ public final class GetCommand implements Runnable {
             paramLabel = "TIME",
             defaultValue = "2h",
             converter = DurationConverter.class,
-            description = "Fail after this time, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
+            description = "Fail a download after this time, such as 90s or 20m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
+
+    @Option(
+            names = "--output-dir",
+            paramLabel = "DIR",
+            description = "With -i, the directory for the files (default: the current directory).")
+    private Path outputDirectory = Path.of("");
+
+    @Mixin
+    private final ListOptions list = new ListOptions();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
@@ -132,7 +137,8 @@ public final class GetCommand implements Runnable {
      * The JSON result.
      *
      * @param file the absolute path; null for stdout
-     * @param from STORE, GROUP or ORIGIN; UNDECIDED if the node did not know when the response began
+     * @param from STORE, GROUP or ORIGIN; UNDECIDED if the node did not know when the response began; FILE if
+     *     the output file of a list entry already had its digest
      */
     record Result(@Nullable String file, long bytes, double seconds, String from) {}
 
@@ -143,21 +149,29 @@ public final class GetCommand implements Runnable {
 
     /** Uses the given stdout and environment instead of those of this process. */
     GetCommand(Console console, OutputStream stdout, Map<String, String> environment) {
+        this(console, System.in, stdout, environment);
+    }
+
+    GetCommand(Console console, InputStream stdin, OutputStream stdout, Map<String, String> environment) {
         this.environment = environment;
         this.console = console;
+        this.stdin = stdin;
         this.stdout = stdout;
-        this.exitNotice = new Thread(() -> console.note("banyan: the node continues the download; 'banyan transfers"
-                + node.typed() + "' shows it, and 'banyan transfers cancel' stops it"));
     }
 
     @Override
     public void run() {
-        URI uri = checked(() -> Origin.requireUri(url));
+        list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
         FetchOptions options = checked(() -> new FetchOptions(
                 RequestHeaders.parse(headers),
                 Optional.ofNullable(digest),
                 noOrigin,
                 limit == null ? 0 : limit.bitsPerSecond()));
+        if (list.isGiven()) {
+            getAll(list.read(stdin, options, true));
+            return;
+        }
+        URI uri = checked(() -> Origin.requireUri(url));
         boolean piped = STDOUT.equals(output);
         if (piped && json) {
             throw new ParameterException(
@@ -169,11 +183,42 @@ public final class GetCommand implements Runnable {
                     "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
         Path file = piped ? Path.of(STDOUT) : Path.of(output == null ? lastPart(uri) : output);
-        try (ContentTarget target =
-                piped ? ContentTarget.stdout(stdout, options.digest()) : ContentTarget.file(file, options.digest())) {
-            withinTimeout(() -> get(uri, options, target, piped ? null : file));
-        } finally {
-            removeExitNotice();
+        Netrc netrc = Netrc.read(console, environment);
+        try (Downloader downloader = new Downloader(console, node, netrc, timeout);
+                ContentTarget target = piped
+                        ? ContentTarget.stdout(stdout, options.digest())
+                        : ContentTarget.file(file, options.digest())) {
+            withinTimeout(() -> get(downloader, uri, options, target, piped ? null : file));
+        }
+    }
+
+    private void getAll(DownloadList entries) {
+        try (Downloader downloader = new Downloader(console, node, Netrc.read(console, environment), timeout);
+                Progress bar = noProgress ? bytes -> {} : console.progress("downloading", 1)) {
+            new ListRunner(console, entries, bar)
+                    .run(list.parallel(), (entry, progress) -> getEntry(downloader, entry, progress));
+        }
+    }
+
+    private void getEntry(Downloader downloader, DownloadList.Entry entry, Progress progress) {
+        long startNanos = System.nanoTime();
+        Path file = new OutputDirectory(outputDirectory.normalize()).prepare(entry.name());
+        Optional<String> expected = entry.options().digest();
+        Optional<Long> existingBytes = expected.flatMap(sha256 -> OutputDirectory.verifiedBytes(file, sha256));
+        if (existingBytes.isPresent()) {
+            progress.reached(existingBytes.get());
+            printResult(file, existingBytes.get(), startNanos, "FILE");
+            return;
+        }
+        try (ContentTarget target = ContentTarget.file(file, expected)) {
+            withinTimeout(() -> {
+                String from = downloader.download(entry.url().toUri(), entry.options(), target, bytes -> {
+                    progress.total(bytes);
+                    return progress;
+                });
+                progress.reached(target.bytes());
+                printResult(file, target.bytes(), startNanos, from);
+            });
         }
     }
 
@@ -201,9 +246,8 @@ public final class GetCommand implements Runnable {
     }
 
     /** @param file null for stdout */
-    private void get(URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
+    private void get(Downloader downloader, URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
         long startNanos = System.nanoTime();
-        Netrc netrc = Netrc.read(console, environment);
         // First, so that the recipients receive it during the download.
         Optional<SendReport> preload = !targets.isGiven()
                 ? Optional.empty()
@@ -211,35 +255,27 @@ public final class GetCommand implements Runnable {
                         console,
                         node.client(),
                         uri,
-                        netrc.addLogin(uri, options),
+                        downloader.netrc().addLogin(uri, options),
                         targets.others(console, node.client()),
                         0));
-        Function<String, ContentSource> direct = reason -> direct(uri, options, netrc, reason);
-        String from;
-        try {
-            from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, !noProgress, timeout)
-                    .run(firstSource(uri, options, netrc));
-        } finally {
-            removeExitNotice();
-            Optional.ofNullable(origin).ifPresent(Origin::close);
-        }
-        target.finish();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        if (file != null && json) {
-            console.printJson(new Result(file.toAbsolutePath().normalize().toString(), target.bytes(), seconds, from));
-        } else if (file != null) {
-            console.print(file.toString());
+        String from = downloader.download(
+                uri,
+                options,
+                target,
+                bytes -> noProgress ? done -> {} : console.steadyProgress("downloading", bytes, ""));
+        if (file != null) {
+            printResult(file, target.bytes(), startNanos, from);
         }
         preload.ifPresent(begun -> new TransferMonitor(console, new JvmSignals(), node, WaitTarget.FOR_ALL, json)
                 .follow(node.client(), begun));
     }
 
-    /** Called once the node is no longer downloading for this command. */
-    private void removeExitNotice() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(exitNotice);
-        } catch (IllegalStateException e) {
-            // The process is already shutting down.
+    private void printResult(Path file, long bytes, long startNanos, String from) {
+        if (json) {
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
+            console.printJson(new Result(file.toAbsolutePath().normalize().toString(), bytes, seconds, from));
+        } else {
+            console.print(file.toString());
         }
     }
 
@@ -258,32 +294,5 @@ public final class GetCommand implements Runnable {
                     spec.commandLine(), "the URL does not end with a file name; give one with -o FILE");
         }
         return last;
-    }
-
-    private ContentSource firstSource(URI uri, FetchOptions options, Netrc netrc) {
-        String reason;
-        try {
-            AdminClient client = node.client();
-            if (client.isReachable()) {
-                Runtime.getRuntime().addShutdownHook(exitNotice);
-                return new NodeSource(console, client, uri, options, netrc);
-            }
-            reason = "no node responds at " + client.address();
-        } catch (ConfigException | CommandFailedException e) {
-            reason = "no node was found: " + e.getMessage();
-        }
-        return direct(uri, options, netrc, reason);
-    }
-
-    private ContentSource direct(URI uri, FetchOptions options, Netrc netrc, String reason) {
-        if (noOrigin) {
-            throw new CommandFailedException(
-                    "the group cannot supply the content, and --no-origin forbids a download: " + reason);
-        }
-        removeExitNotice();
-        console.note("banyan: downloading directly from the origin: " + reason);
-        Origin client = Origin.of(node.originSettingsOrDefaults(), netrc::login);
-        origin = client;
-        return new OriginSource(client, Origin.request(uri, options));
     }
 }

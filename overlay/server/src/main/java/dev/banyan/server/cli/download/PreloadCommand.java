@@ -9,6 +9,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.LimitConverter;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "banyan preload https://example.org/model.bin",
             "banyan preload https://example.org/model.bin --to 5",
+            "banyan preload -i urls.txt",
             "banyan preload ghcr.io/team/app:1.2 --where role=web"
         })
 public final class PreloadCommand implements Runnable {
@@ -64,8 +66,12 @@ public final class PreloadCommand implements Runnable {
 
     @Parameters(
             paramLabel = "URL|IMAGE",
+            arity = "0..1",
             description = "An http:// or https:// URL, or an image name as for 'docker pull'.")
     private String content = "";
+
+    @Mixin
+    private final ListOptions list = new ListOptions();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
@@ -115,6 +121,7 @@ public final class PreloadCommand implements Runnable {
 
     @Override
     public void run() {
+        list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
         List<String> to = targets.to();
         if (to.equals(List.of("0"))) {
             throw new ParameterException(spec.commandLine(), "--to 0 selects no member; give a count of 1 or more");
@@ -135,7 +142,9 @@ public final class PreloadCommand implements Runnable {
                     Optional.ofNullable(digest),
                     false,
                     limit == null ? 0 : limit.bitsPerSecond());
-            if (content.contains("://")) {
+            if (list.isGiven()) {
+                preloadAll(list.read(System.in, options, false));
+            } else if (content.contains("://")) {
                 URI uri = Origin.requireUri(content);
                 preload(node.client(), uri, Netrc.read(console, System.getenv()).addLogin(uri, options));
             } else {
@@ -146,10 +155,28 @@ public final class PreloadCommand implements Runnable {
         }
     }
 
+    private void preloadAll(DownloadList entries) {
+        AdminClient client = node.client();
+        Netrc netrc = Netrc.read(console, System.getenv());
+        try (Progress bar = console.progress("sending", 1)) {
+            new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
+                URI uri = entry.url().toUri();
+                monitor().follow(client, start(client, uri, netrc.addLogin(uri, entry.options())), progress);
+            });
+        }
+    }
+
     private void preload(AdminClient client, URI uri, FetchOptions options) {
-        SendReport begun = begin(console, client, uri, options, names, names.isEmpty() ? members : 0);
-        new TransferMonitor(console, signals, node, members > 0 ? new WaitTarget(members) : WaitTarget.FOR_ALL, json)
-                .follow(client, begun);
+        monitor().follow(client, start(client, uri, options));
+    }
+
+    private SendReport start(AdminClient client, URI uri, FetchOptions options) {
+        return begin(console, client, uri, options, names, names.isEmpty() ? members : 0);
+    }
+
+    private TransferMonitor monitor() {
+        WaitTarget wait = members > 0 ? new WaitTarget(members) : WaitTarget.FOR_ALL;
+        return new TransferMonitor(console, signals, node, wait, json);
     }
 
     /**

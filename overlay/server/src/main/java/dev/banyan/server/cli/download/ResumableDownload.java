@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. One thread. */
@@ -26,7 +27,7 @@ final class ResumableDownload {
     private final String url;
     private final ContentTarget target;
     private final Function<String, ContentSource> direct;
-    private final boolean showsProgress;
+    private final LongFunction<Progress> display;
     private final Retries retries;
 
     private @Nullable Progress progress;
@@ -40,6 +41,7 @@ final class ResumableDownload {
      *
      * @param url without secrets, for messages
      * @param direct given the reason, supplies the source that replaces the node
+     * @param display given the size, opens the progress display
      * @param timeout bounds waits that the origin requests
      */
     ResumableDownload(
@@ -47,13 +49,13 @@ final class ResumableDownload {
             String url,
             ContentTarget target,
             Function<String, ContentSource> direct,
-            boolean showsProgress,
+            LongFunction<Progress> display,
             Duration timeout) {
         this.console = console;
         this.url = url;
         this.target = target;
         this.direct = direct;
-        this.showsProgress = showsProgress;
+        this.display = display;
         this.retries = Retries.upTo(timeout);
     }
 
@@ -94,8 +96,8 @@ final class ResumableDownload {
             version = opened.version();
             from = resumed ? from : opened.from();
             boolean hasLength = opened.bytes() != OriginContent.UNKNOWN;
-            if (progress == null && showsProgress && hasLength) {
-                progress = console.steadyProgress("downloading", opened.bytes(), "");
+            if (progress == null && hasLength) {
+                progress = display.apply(opened.bytes());
             }
             byte[] part = new byte[PART_BYTES];
             for (int length = body.read(part); length >= 0; length = body.read(part)) {

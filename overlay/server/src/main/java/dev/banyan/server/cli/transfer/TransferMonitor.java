@@ -16,6 +16,7 @@ import dev.banyan.server.cli.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
@@ -51,6 +52,16 @@ public final class TransferMonitor {
      * @throws CommandFailedException if fewer recipients succeed than required
      */
     public void follow(AdminClient client, SendReport begun) {
+        awaitResult(client, begun, () -> watch(client, begun));
+    }
+
+    /** As {@link #follow(AdminClient, SendReport)}, but uses the caller's progress display and handles no signals. */
+    public void follow(AdminClient client, SendReport begun, Progress progress) {
+        progress.total(begun.fileBytes());
+        awaitResult(client, begun, () -> watch(client, begun, progress));
+    }
+
+    private void awaitResult(AdminClient client, SendReport begun, Supplier<SendReport> watcher) {
         if (begun.rollbackVersion() != null) {
             String line = begun.fileName() + ": rolling back to version " + shortVersion(begun);
             if (json || wait.isNone()) {
@@ -60,7 +71,7 @@ public final class TransferMonitor {
             }
         }
         begun.notes().forEach(note -> console.note("banyan: " + note));
-        SendReport report = wait.isNone() ? begun : withCrossSite(client, watch(client, begun));
+        SendReport report = wait.isNone() ? begun : withCrossSite(client, watcher.get());
         if (json) {
             console.printJson(report);
         } else if (wait.isNone()) {

@@ -1,0 +1,121 @@
+package dev.banyan.server.cli.download;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Downloads URLs for one {@code get} command, through the node if possible and otherwise directly. Thread-safe. */
+final class Downloader implements AutoCloseable {
+    private final Console console;
+    private final NodeOptions node;
+    private final Netrc netrc;
+    private final Duration timeout;
+    /** A shutdown hook that tells the user that the node continues the download. */
+    private final Thread exitNotice;
+    /** The targets for which the node is downloading. */
+    private final Set<ContentTarget> throughNode = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> reportedReasons = new HashSet<>();
+    private @Nullable AdminClient client;
+    /** Why there is no client; null until the first download has looked for the node. */
+    private @Nullable String noNode;
+    /** Created only if the command downloads from the origin itself. */
+    private volatile @Nullable Origin origin;
+
+    Downloader(Console console, NodeOptions node, Netrc netrc, Duration timeout) {
+        this.console = console;
+        this.node = node;
+        this.netrc = netrc;
+        this.timeout = timeout;
+        this.exitNotice = new Thread(() -> {
+            if (!throughNode.isEmpty()) {
+                console.note("banyan: the node continues the download; 'banyan transfers" + node.typed()
+                        + "' shows it, and 'banyan transfers cancel' stops it");
+            }
+        });
+        Runtime.getRuntime().addShutdownHook(exitNotice);
+    }
+
+    Netrc netrc() {
+        return netrc;
+    }
+
+    /**
+     * Downloads, verifies and commits the content. Returns where it came from.
+     *
+     * @param display given the size, opens the progress display
+     */
+    String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> display) {
+        Function<String, ContentSource> direct = reason -> {
+            throughNode.remove(target);
+            return direct(uri, options, reason);
+        };
+        String from;
+        try {
+            ContentSource first = firstSource(uri, options);
+            if (first instanceof NodeSource) {
+                throughNode.add(target);
+            }
+            from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, display, timeout)
+                    .run(first);
+        } finally {
+            throughNode.remove(target);
+        }
+        target.finish();
+        return from;
+    }
+
+    private synchronized ContentSource firstSource(URI uri, FetchOptions options) {
+        if (noNode == null) {
+            try {
+                AdminClient found = node.client();
+                client = found.isReachable() ? found : null;
+                noNode = "no node responds at " + found.address();
+            } catch (ConfigException | CommandFailedException e) {
+                noNode = "no node was found: " + e.getMessage();
+            }
+        }
+        return client == null ? direct(uri, options, noNode) : new NodeSource(console, client, uri, options, netrc);
+    }
+
+    private synchronized ContentSource direct(URI uri, FetchOptions options, String reason) {
+        if (options.onlyFromGroup()) {
+            throw new CommandFailedException(
+                    "the group cannot supply the content, and --no-origin forbids a download: " + reason);
+        }
+        if (reportedReasons.add(reason)) {
+            console.note("banyan: downloading directly from the origin: " + reason);
+        }
+        Origin shared = origin;
+        if (shared == null) {
+            shared = Origin.of(node.originSettingsOrDefaults(), netrc::login);
+            origin = shared;
+        }
+        return new OriginSource(shared, Origin.request(uri, options));
+    }
+
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(exitNotice);
+        } catch (IllegalStateException e) {
+            // The process is already shutting down.
+        }
+        Optional.ofNullable(origin).ifPresent(Origin::close);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Stdin;
+import dev.banyan.tree.config.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The options with which {@code get} and {@code preload} read a {@link DownloadList}. */
+final class ListOptions {
+    private static final int PARALLEL_DEFAULT = 4;
+    private static final int PARALLEL_MAX = 16;
+    private static final int LIST_BYTES_MAX = 16 << 20;
+
+    @Option(
+            names = {"-i", "--input-file"},
+            paramLabel = "LIST",
+            description = "Read URLs from this file, or '-' for stdin. Each line has the form"
+                    + " 'URL [sha256:HEX] [out=NAME]'; '#' starts a comment.")
+    private @Nullable String file;
+
+    @Option(
+            names = "--parallel",
+            paramLabel = "N",
+            description = "With -i, the number of concurrent downloads, from 1 to " + PARALLEL_MAX + " (default: "
+                    + PARALLEL_DEFAULT + ").")
+    private int parallel = PARALLEL_DEFAULT;
+
+    boolean isGiven() {
+        return file != null;
+    }
+
+    int parallel() {
+        return parallel;
+    }
+
+    /** Requires either a list or the command's argument, and rejects the options of the other form. */
+    void validate(CommandSpec spec, List<String> singleOnly, List<String> listOnly) {
+        ParseResult given = spec.commandLine().getParseResult();
+        if (isGiven() == given.hasMatchedPositional(0)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
+        }
+        for (String option : isGiven() ? singleOnly : listOnly) {
+            if (given.hasMatchedOption(option)) {
+                throw new ParameterException(
+                        spec.commandLine(), option + (isGiven() ? " cannot be combined with -i" : " requires -i"));
+            }
+        }
+        if (parallel < 1 || parallel > PARALLEL_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--parallel must be from 1 to " + PARALLEL_MAX + ", was " + parallel);
+        }
+    }
+
+    /** Reads and validates the entire list. Any failure is a usage error. */
+    DownloadList read(InputStream stdin, FetchOptions options, boolean writesFiles) {
+        String name = Objects.requireNonNull(file);
+        if (name.contains("://")) {
+            throw new CommandFailedException("-i takes a file or '-', not a URL", ExitCode.USAGE);
+        }
+        boolean piped = name.equals("-");
+        try {
+            TextFile text = piped
+                    ? TextFile.read(new Stdin(stdin), LIST_BYTES_MAX)
+                    : TextFile.read(Path.of(name), LIST_BYTES_MAX);
+            return DownloadList.parse(text.text(), options, writesFiles);
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            throw new CommandFailedException(name + " (-i) does not exist or is not readable", ExitCode.USAGE);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandFailedException((piped ? "stdin" : name) + ": " + e.getMessage(), ExitCode.USAGE);
+        }
+    }
+}
