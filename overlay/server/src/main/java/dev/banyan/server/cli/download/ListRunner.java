@@ -2,6 +2,7 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +34,12 @@ final class ListRunner {
     /**
      * Runs every entry, even if some fail.
      *
-     * @throws CommandFailedException at the end, if any entry failed
+     * @throws CommandFailedException if the list is empty, or at the end if any entry failed
      */
     void run(int parallel, BiConsumer<DownloadList.Entry, Progress> work) {
         if (entries.isEmpty()) {
-            console.note("banyan: the list has no entries");
+            // The command that generates the list may have failed.
+            throw new CommandFailedException("the list (-i) has no entries; write one URL per line", ExitCode.USAGE);
         }
         List<Callable<Boolean>> tasks = new ArrayList<>();
         entries.forEach(entry -> tasks.add(() -> attempt(entry, work)));

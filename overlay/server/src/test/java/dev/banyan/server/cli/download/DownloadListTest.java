@@ -110,6 +110,12 @@ class DownloadListTest {
     }
 
     @Test
+    void rejectsAnEmptyList() {
+        assertThat(get("# nothing")).isEqualTo(ExitCode.USAGE);
+        assertThat(console.err()).contains("no entries");
+    }
+
+    @Test
     void rejectsHeadersForSeveralServers() throws IOException {
         try (WebServer other = new WebServer()) {
             assertThat(get("~a\n" + other.uri("/b"), "-H", "X-Key: 1")).isEqualTo(ExitCode.USAGE);
