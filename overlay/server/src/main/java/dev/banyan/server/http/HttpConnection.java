@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    private static final int PIPELINED_MAX = 8;
+    /** Must exceed the pipeline depth of apt, which is 10. */
+    private static final int PIPELINED_MAX = 32;
     /** The first byte of a TLS handshake record; no HTTP method starts with it. */
     private static final byte TLS_HANDSHAKE = 0x16;
 

@@ -16,7 +16,8 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     List<String> apt() {
         return List.of(
                 "# In /etc/apt/sources.list and sources.list.d, replace " + origin.base() + " with " + mirror() + ":",
-                "deb " + mirror() + " SUITE COMPONENT");
+                "deb " + mirror() + " SUITE COMPONENT",
+                "# For a login, add to /etc/apt/auth.conf: machine " + mirror() + " login USER password PASSWORD");
     }
 
     List<String> maven() {
@@ -24,6 +25,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 // XML comments must not contain two hyphens in a row.
                 "<!-- In <mirrors> of ~/.m2/settings.xml. Set mirrorOf to the ID of the repository "
                         + origin.base().replace("--", "-%2D") + " -->",
+                "<!-- For a login, add a <server> with the ID of this mirror. -->",
                 "<mirror>",
                 "  <id>banyan-" + port + "</id>",
                 "  <mirrorOf>central</mirrorOf>",

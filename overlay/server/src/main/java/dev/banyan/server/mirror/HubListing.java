@@ -19,7 +19,7 @@ final class HubListing {
     private HubListing() {}
 
     static boolean isAt(String path) {
-        return PATH.matcher(path).find();
+        return PATH.matcher(path).lookingAt();
     }
 
     /** @throws IOException if the body is incomplete, too large or not JSON */
@@ -29,6 +29,9 @@ final class HubListing {
             throw new IOException("the file listing exceeds " + BYTES_MAX + " bytes");
         }
         JsonNode entries = JSON.readTree(page);
+        if (entries.findValue("xetHash") == null) {
+            return page;
+        }
         for (JsonNode entry : entries) {
             if (entry instanceof ObjectNode file) {
                 file.remove("xetHash");

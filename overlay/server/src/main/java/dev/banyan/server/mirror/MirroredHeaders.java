@@ -66,7 +66,7 @@ final class MirroredHeaders {
         OF_ORIGIN.forEach(name -> exchange.responseHeaders().set(name, answer.headersOfRequestedServer(name)));
         // An origin's scripts must not run in a browser as a page of this machine.
         exchange.responseHeaders().set("Content-Security-Policy", "sandbox");
-        Matcher next = NEXT_PAGE.matcher(String.join(", ", answer.headersOfRequestedServer("Link")));
+        Matcher next = NEXT_PAGE.matcher(String.join(", ", answer.headers("Link")));
         if (next.find()) {
             String url = next.group(1);
             String local = url.startsWith(origin.base() + "/")

@@ -16,6 +16,7 @@ import java.io.InterruptedIOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -35,6 +36,10 @@ final class MirroredRequest {
     /** A resumed download. Other ranges are relayed, so that reading a file's index does not download the whole file. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
 
+    /** Other errors can be a reaction to the probe's range, so the client's own request follows them. */
+    private static final Set<Integer> FINAL_STATUSES =
+            Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
+
     private final HttpExchange exchange;
     private final URI uri;
     private final HttpMirrorHandler mirror;
@@ -47,14 +52,16 @@ final class MirroredRequest {
         this.uri = uri;
         this.mirror = mirror;
         this.origin = mirror.origin().get();
-        this.options =
-                FetchOptions.defaults().withHeaders(MirroredHeaders.ofRequest(exchange, MirroredHeaders.SELECTORS));
+        Map<String, String> selectors = MirroredHeaders.ofRequest(exchange, MirroredHeaders.SELECTORS);
+        // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
+        selectors.remove("Accept", "*/*");
+        this.options = FetchOptions.defaults().withHeaders(selectors);
         this.request = Origin.request(uri, options);
     }
 
     /** @throws IOException if the origin does not respond, or the response must be aborted */
     void serve() throws IOException {
-        boolean isListing = !exchange.isHead() && HubListing.isAt(uri.getPath());
+        boolean isListing = !exchange.isHead() && HubListing.isAt(exchange.uri().getPath());
         boolean readsToEnd = exchange.header("Range")
                 .map(range -> OPEN_RANGE.matcher(range).matches())
                 .orElse(true);
@@ -86,9 +93,13 @@ final class MirroredRequest {
         return origin.send(request, method, extra);
     }
 
-    /** Returns a successful response, which is already closed. */
-    private Optional<OriginAnswer> probe() throws OriginException {
+    /** Returns a successful response, which is already closed. Relays a response with one of {@link #FINAL_STATUSES}. */
+    private Optional<OriginAnswer> probe() throws IOException {
         try (OriginAnswer answer = send("GET", Map.of("Range", new ByteRange(0, 1).request()))) {
+            if (FINAL_STATUSES.contains(answer.status())) {
+                MirroredHeaders.copy(answer, exchange, mirror.mirrored());
+                Relay.sendBody(exchange, answer);
+            }
             return answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT
                     ? Optional.of(answer)
                     : Optional.empty();
@@ -102,14 +113,14 @@ final class MirroredRequest {
             exchange.respond(
                     Status.OK, origin.describe(request, probe.get()).length().orElse(HttpExchange.UNKNOWN_LENGTH));
         }
-        return probe.isPresent();
+        return exchange.isCommitted();
     }
 
     /** Returns false if nothing was sent, and the request must be relayed. */
     private boolean serveShared() throws IOException {
         Optional<OriginAnswer> probe = probe();
         if (probe.isEmpty()) {
-            return false;
+            return exchange.isCommitted();
         }
         Representation offered = origin.describe(request, probe.get());
         long bytes = offered.length().orElse(0);

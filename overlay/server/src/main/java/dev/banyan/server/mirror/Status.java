@@ -6,6 +6,7 @@ import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 final class Status {
     static final int OK = 200;
     static final int PARTIAL_CONTENT = 206;
+    static final int NOT_MODIFIED = 304;
     static final int TEMPORARY_REDIRECT = 307;
     static final int BAD_REQUEST = 400;
     static final int UNAUTHORIZED = 401;

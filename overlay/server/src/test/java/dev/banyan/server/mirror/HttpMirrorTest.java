@@ -185,6 +185,41 @@ class HttpMirrorTest {
         assertThat(response.headers().firstValue("Link")).contains("<" + response.uri() + "?cursor=2>; rel=\"next\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {304, 401, 404, 429})
+    void doesNotRepeatARequestWithAFinalAnswer(int status) throws Exception {
+        origin.answer("/repo/" + status, exchange -> exchange.sendResponseHeaders(status, -1));
+
+        assertThat(send("GET", "/" + status).statusCode()).isEqualTo(status);
+        assertThat(origin.requests())
+                .filteredOn(line -> line.endsWith("/" + status))
+                .hasSize(1);
+    }
+
+    @Test
+    void answersMorePipelinedRequestsThanAptSends() throws IOException {
+        origin.file("/repo/package", bytes("content\n"), TAG);
+        String request = "GET /package HTTP/1.1\r\nHost: localhost\r\n";
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream()
+                    .write(bytes((request + "\r\n").repeat(11) + request + "Connection: close\r\n\r\n"));
+
+            String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(responses.lines().filter("content"::equals)).hasSize(12);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/docs/api/models/v1/tree/a.json", "/api/models/v1/tree/a.json"})
+    void doesNotRewriteOtherJson(String path) throws Exception {
+        origin.answer("/repo" + path, exchange -> {
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            origin.send(exchange, bytes("[ 1.10 ]"), TAG);
+        });
+
+        assertThat(send("GET", path).body()).isEqualTo("[ 1.10 ]");
+    }
+
     @Test
     void abortsATruncatedResponse() {
         origin.answer("/repo/truncated", exchange -> {
