@@ -236,7 +236,14 @@ public final class Origin implements AutoCloseable {
             boolean hasOffset = offset == 0
                     || !response.isWhole()
                     || response.contentLength().isPresent();
-            if (hasContent && hasOffset && first <= offset && expected.isSameAs(rules.describe(request, response))) {
+            // Some servers label the whole file as the requested range.
+            boolean fits =
+                    response.contentLength().orElse(0) <= expected.length().orElse(Long.MAX_VALUE) - first;
+            if (hasContent
+                    && hasOffset
+                    && fits
+                    && first <= offset
+                    && expected.isSameAs(rules.describe(request, response))) {
                 return skip(request, answer, offset - first);
             }
             answer.close();

@@ -221,6 +221,19 @@ class ParallelDownloadTest {
     }
 
     @Test
+    void doesNotResumeFromAWholeFileThatIsLabelledAsTheRest() {
+        serve(exchange -> {
+            beginRange(exchange, FAULTY_OFFSET, content.length);
+            exchange.getResponseBody().write(content);
+        });
+
+        assertThatThrownBy(() ->
+                        prepare("/file", Map.of()).run(FAULTY_OFFSET, (bytes, length) -> copy.write(bytes, 0, length)))
+                .isInstanceOf(OriginException.class);
+        assertThat(copy.size()).isZero();
+    }
+
+    @Test
     void resumesWithinATruncatedRange() throws IOException {
         serveOneRangeWith(exchange -> {
             beginRange(exchange, FAULTY_OFFSET, RANGE_BYTES);
