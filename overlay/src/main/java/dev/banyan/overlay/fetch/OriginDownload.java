@@ -84,7 +84,7 @@ public final class OriginDownload {
         }
     }
 
-    /** Origins reject ranges and additional connections with all kinds of errors, so only a single connection can fail the download. */
+    /** Origins reject ranges and additional connections with all kinds of errors, so every error leads to another attempt, after any Retry-After. */
     private void copyRanges(InputStream ranges, Sink sink) throws IOException {
         long start = position;
         try {

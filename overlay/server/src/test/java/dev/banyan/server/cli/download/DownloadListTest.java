@@ -185,10 +185,12 @@ class DownloadListTest {
         try (a) {
             StandaloneNode b = startNode("b", seed, 0);
             try (b) {
-                await().until(() -> {
+                await().untilAsserted(() -> {
                     TestConsole tree = new TestConsole();
                     tree.run("tree", "--json", "--node", source);
-                    return tree.out().split("\"attached\":true", -1).length == 3;
+                    assertThat(tree.out().split("\"attached\":true", -1))
+                            .as(tree.err())
+                            .hasSize(3);
                 });
                 assertThat(console.run("preload", "-i", list.toString(), "--node", source))
                         .isEqualTo(ExitCode.FAILED);

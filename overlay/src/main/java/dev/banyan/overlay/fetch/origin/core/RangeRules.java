@@ -1,7 +1,7 @@
 package dev.banyan.overlay.fetch.origin.core;
 
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * Decides which downloads use parallel range requests, and how large the ranges are.
@@ -21,8 +21,8 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     private static final int RANGES_PER_CONNECTION_MIN = 16;
 
     /** Any other header may carry a token. */
-    private static final Set<String> PUBLIC_HEADERS =
-            Set.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
+    private static final List<String> PUBLIC_HEADERS =
+            List.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
 
     /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
     public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
