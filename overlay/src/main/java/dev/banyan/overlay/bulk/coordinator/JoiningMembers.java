@@ -4,9 +4,12 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** On the root: members of the group that have not attached to its tree yet. While there are any, a transfer is not known to be complete. */
@@ -14,7 +17,12 @@ final class JoiningMembers {
     /** How long a new root waits. Members that lost their parent with the old root need a third of a second in most cases. */
     private static final Duration AFTER_CHANGE_OF_ROOT = Duration.ofSeconds(2);
 
+    /** How long a transfer waits for a recipient that it names. A member knows its parent before the root knows the member. */
+    private static final Duration FOR_NAMED = Duration.ofSeconds(2);
+
     private final long patienceNanos;
+    /** Transfers that name a recipient outside the tree, and until when they wait for it. */
+    private final TreeMap<TransferId, Long> namedUntilNanos = new TreeMap<>();
     /** Transfers that began when this node was alone in its tree, and until when they wait for the others. */
     private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
 
@@ -43,6 +51,24 @@ final class JoiningMembers {
     /** This node is the root from now on. */
     void begin(long nowNanos) {
         rootUntilNanos = nowNanos + Math.min(patienceNanos, AFTER_CHANGE_OF_ROOT.toNanos());
+    }
+
+    /** A transfer with named recipients has begun. */
+    void named(TransferId id, long nowNanos) {
+        namedUntilNanos.put(id, nowNanos + Math.min(patienceNanos, FOR_NAMED.toNanos()));
+    }
+
+    /** Returns whether a transfer still waits for one of the named members to attach. */
+    boolean isNamedAwaited(TransferId id, Collection<String> names, Set<NodeId> arrived, long nowNanos) {
+        boolean awaited = nowNanos < namedUntilNanos.getOrDefault(id, Long.MIN_VALUE)
+                && !arrived.stream()
+                        .map(NodeId::name)
+                        .collect(Collectors.toCollection(TreeSet::new))
+                        .containsAll(names);
+        if (!awaited) {
+            namedUntilNanos.remove(id);
+        }
+        return awaited;
     }
 
     /**
@@ -84,6 +110,9 @@ final class JoiningMembers {
         for (long until : aloneUntilNanos.values()) {
             next = Math.min(next, until);
         }
+        for (long until : namedUntilNanos.values()) {
+            next = Math.min(next, until);
+        }
         return next;
     }
 
@@ -91,11 +120,13 @@ final class JoiningMembers {
     void looked(long nowNanos) {
         heldBack &= nowNanos < rootUntilNanos;
         aloneUntilNanos.values().removeIf(until -> until <= nowNanos); // of transfers that have ended
+        namedUntilNanos.values().removeIf(until -> until <= nowNanos);
     }
 
     /** Another node is the root. */
     void clear() {
         aloneUntilNanos.clear();
+        namedUntilNanos.clear();
         heldBack = false;
     }
 }

@@ -6,10 +6,13 @@ import dev.banyan.overlay.bulk.plan.Route;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -329,10 +332,17 @@ final class MemberTracker {
      * not in the tree yet: a group that forms has several roots for a moment, and a new root has to be found by the members of the old one.
      */
     private void cover(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
-        if (!arrivals.areAwaited(transfer.header.id(), all.keySet(), nowNanos) && transfer.knowsRecipients()) {
+        TransferId id = transfer.header.id();
+        boolean awaitsNamed = arrivals.isNamedAwaited(id, namedBy(transfer), all.keySet(), nowNanos);
+        if (!arrivals.areAwaited(id, all.keySet(), nowNanos) && !awaitsNamed && transfer.knowsRecipients()) {
             transfer.results.coverRoster();
         }
         transfer.noteSource(all.containsKey(transfer.header.source()), nowNanos);
+    }
+
+    private static Collection<String> namedBy(TransferRecord transfer) {
+        RecipientSet recipients = transfer.header.recipients();
+        return recipients.isSelection() ? transfer.selected : recipients.names();
     }
 
     /** Another node is the root. */
@@ -351,7 +361,12 @@ final class MemberTracker {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             work.forEach(all.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
-            work.then(() -> cover(transfer, all));
+            work.then(() -> {
+                if (!transfer.header.recipients().areAll()) {
+                    arrivals.named(transfer.header.id(), nowNanos);
+                }
+                cover(transfer, all);
+            });
         }
     }
 

@@ -76,6 +76,7 @@ class JoinCommandTest {
         assertThat(cluster.join(token, "web").succeeds().out())
                 .contains("role:     edge", "node --config " + cluster.config("web"));
         cluster.member("web", "main");
+        await().atMost(SOON).until(() -> cluster.at("issuer", "tree").out().contains("web"));
         Path file = Files.writeString(directory.resolve("hello"), "hello");
 
         cluster.at("issuer", "send", file.toString(), "--to", "web").succeeds();
