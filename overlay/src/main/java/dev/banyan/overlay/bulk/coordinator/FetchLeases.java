@@ -93,6 +93,8 @@ final class FetchLeases {
     private final TreeMap<String, Want> wants = new TreeMap<>();
     private final TreeMap<String, Claim> leases = new TreeMap<>();
     private final TreeMap<String, Fetch> fetches = new TreeMap<>();
+    /** When expired entries were last removed from {@link #fetches}. */
+    private long sweptNanos = NEVER_YET;
     /** Since when this node has no parent; never while it has one. */
     private long topSinceNanos = TreeProtocol.NEVER;
 
@@ -162,7 +164,10 @@ final class FetchLeases {
         keeperChoice.decide(nowNanos, (key, keeper) -> grantToKeeper(key, keeper, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
-        fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+        if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
+            sweptNanos = nowNanos;
+            fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+        }
     }
 
     private void update(String key, Want want, long nowNanos) {
@@ -284,7 +289,9 @@ final class FetchLeases {
             tellGranted(key, fetch, nowNanos);
             return;
         }
-        boolean goesOn = fetch != null && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+        boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
+        boolean goesOn =
+                fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
         if (goesOn || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos))) {
             return;
         }

@@ -36,6 +36,10 @@ final class KnownTransfers {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final TreeMap<TransferId, TransferRecord> active = new TreeMap<>();
+    /** The active downloads, oldest first. */
+    private final LinkedHashMap<TransferId, TransferRecord> downloads = new LinkedHashMap<>();
+
+    private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
     private final LinkedHashMap<TransferId, Past> ended = new LinkedHashMap<>();
     private final TreeSet<TransferId> changed = new TreeSet<>();
 
@@ -71,10 +75,8 @@ final class KnownTransfers {
     @Nullable
     TransferRecord fetched(String key) {
         TransferRecord newest = null;
-        for (TransferRecord transfer : active.values()) {
-            boolean isOfKey =
-                    transfer.header.kind().cacheKey().filter(key::equals).isPresent();
-            if (isOfKey && (newest == null || transfer.header.supersedes(newest.header))) {
+        for (TransferRecord transfer : byKey.getOrDefault(key, List.of())) {
+            if (newest == null || transfer.header.supersedes(newest.header)) {
                 newest = transfer;
             }
         }
@@ -91,11 +93,16 @@ final class KnownTransfers {
 
     /** The number of transfers that count against a quota. */
     int count(Quota quota) {
-        int count = 0;
-        for (TransferRecord transfer : active.values()) {
-            count += quotaOf(transfer.header).equals(quota) ? 1 : 0;
-        }
-        return count;
+        return quota.equals(DOWNLOADS) ? downloads.size() : active.size() - downloads.size();
+    }
+
+    /** The transfers of a quota in the order in which they are withdrawn. A new download comes last, because its recipients have yet to join it. */
+    List<TransferRecord> inWithdrawalOrder(Quota quota) {
+        return quota.equals(DOWNLOADS)
+                ? List.copyOf(downloads.values())
+                : active.values().stream()
+                        .filter(transfer -> !transfer.header.isOpen())
+                        .toList();
     }
 
     /** The reason to reject another transfer; empty if its quota has room. */
@@ -111,6 +118,10 @@ final class KnownTransfers {
         TransferId id = header.id();
         TransferRecord transfer = new TransferRecord(neighbourhood, header, limit, settings, () -> changed.add(id));
         active.put(id, transfer);
+        header.kind().cacheKey().ifPresent(key -> {
+            downloads.put(id, transfer);
+            byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(transfer);
+        });
         return transfer;
     }
 
@@ -127,6 +138,13 @@ final class KnownTransfers {
         ended.put(word.id(), new Past(word, outcome));
         if (ended.size() > settings.endedMax()) {
             ended.remove(ended.keySet().iterator().next());
+        }
+        TransferRecord download = downloads.remove(word.id());
+        if (download != null) {
+            byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (key, known) -> {
+                known.remove(download);
+                return known.isEmpty() ? null : known;
+            });
         }
         return active.remove(word.id());
     }

@@ -73,7 +73,7 @@ final class Lifecycle {
 
     /**
      * What all have and is only still on offer to late members leaves half of the places to what is new, since no other source could make
-     * room for its own. All sources see the transfers in one order, and only those in front go: the more, the fewer places are left.
+     * room for its own. All sources see the transfers in about one order, and only those in front go: the more, the fewer places are left.
      */
     void makeRoom() {
         for (KnownTransfers.Quota quota : transfers.quotas()) {
@@ -90,10 +90,7 @@ final class Lifecycle {
         }
         // When the quota is exhausted, any offer may go, because those in front may all still be running.
         int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
-        for (TransferRecord transfer : List.copyOf(transfers.all())) {
-            if (!transfers.quotaOf(transfer.header).equals(quota)) {
-                continue;
-            }
+        for (TransferRecord transfer : transfers.inWithdrawalOrder(quota)) {
             if (front > 0 && transfers.count(quota) > offersMax && transfer.isOnlyOnOffer()) {
                 withdraw(
                         transfer,

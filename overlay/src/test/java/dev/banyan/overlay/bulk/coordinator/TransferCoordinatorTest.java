@@ -515,4 +515,25 @@ class TransferCoordinatorTest extends OneDirectory {
         send(OWN).group(SELF);
         assertThat(isOver()).isTrue();
     }
+
+    @Test
+    void aNamedRecipientThatAttachesJustAfterTheSendIsAwaited() {
+        neighbours().membersAttached(List.of()).after(10_000);
+        send(OWN.to(new RecipientSet(List.of(CHILD.name())))).after(100);
+        assertThat(isOver()).isFalse();
+
+        membersAttached(List.of(below(SELF, CHILD)));
+        hasTheFile(CHILD);
+        assertThat(isOver()).isTrue();
+        assertThat(directory.outcome(OWN.id()).orElseThrow().absent()).isEmpty();
+    }
+
+    @Test
+    void aNamedRecipientIsAbsentAfterTwoSeconds() {
+        membersAttached(List.of()).send(OWN.to(new RecipientSet(List.of("nobody"))));
+        after(1999);
+        assertThat(isOver()).isFalse();
+        after(1);
+        assertThat(directory.outcome(OWN.id()).orElseThrow().absent()).containsExactly("nobody");
+    }
 }
