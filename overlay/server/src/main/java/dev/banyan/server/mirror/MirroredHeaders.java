@@ -32,17 +32,13 @@ final class MirroredHeaders {
             "X-Checksum-Sha256",
             "X-Checksum-Md5");
 
-    /** A hub sends these with its redirect. The target of a redirect must not ask for credentials, or make the requested URL cacheable. */
-    private static final List<String> OF_ORIGIN = List.of(
-            "WWW-Authenticate",
-            "Cache-Control",
-            "RateLimit",
-            "RateLimit-Policy",
-            "X-Repo-Commit",
-            "X-Linked-Etag",
-            "X-Linked-Size",
-            "X-Error-Code",
-            "X-Error-Message");
+    /** The target of a redirect must not ask for credentials, or make the requested URL cacheable. */
+    private static final List<String> OF_ORIGIN =
+            List.of("WWW-Authenticate", "Cache-Control", "RateLimit", "RateLimit-Policy");
+
+    /** A hub sends these with its redirect, and the origin may itself redirect to the hub. */
+    private static final List<String> OF_HUB =
+            List.of("X-Repo-Commit", "X-Linked-Etag", "X-Linked-Size", "X-Error-Code", "X-Error-Message");
 
     private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
 
@@ -64,16 +60,23 @@ final class MirroredHeaders {
     static void copy(OriginAnswer answer, HttpExchange exchange, MirroredOrigin origin) {
         OF_CONTENT.forEach(name -> exchange.responseHeaders().set(name, answer.headers(name)));
         OF_ORIGIN.forEach(name -> exchange.responseHeaders().set(name, answer.headersOfRequestedServer(name)));
+        OF_HUB.forEach(name -> exchange.responseHeaders().set(name, answer.headersOfChain(name)));
         // An origin's scripts must not run in a browser as a page of this machine.
         exchange.responseHeaders().set("Content-Security-Policy", "sandbox");
         Matcher next = NEXT_PAGE.matcher(String.join(", ", answer.headers("Link")));
         if (next.find()) {
-            String url = next.group(1);
-            String local = url.startsWith(origin.base() + "/")
-                    ? "http://" + exchange.header("Host").orElseThrow()
-                            + url.substring(origin.base().length())
-                    : url;
+            String local = onMirror(next.group(1), exchange, origin);
             exchange.responseHeaders().set("Link", "<" + local + ">; rel=\"next\"");
         }
+    }
+
+    /** An origin that is itself a mirror may link to the same path at its own upstream, which would take the client away from this mirror. */
+    private static String onMirror(String url, HttpExchange exchange, MirroredOrigin origin) {
+        String mirror = "http://" + exchange.header("Host").orElseThrow();
+        if (url.startsWith(origin.base() + "/")) {
+            return mirror + url.substring(origin.base().length());
+        }
+        int samePath = url.indexOf(exchange.uri().getRawPath() + "?");
+        return samePath >= 0 && samePath < url.indexOf('?') ? mirror + url.substring(samePath) : url;
     }
 }

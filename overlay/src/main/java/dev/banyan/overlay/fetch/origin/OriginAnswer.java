@@ -13,27 +13,43 @@ import java.util.OptionalLong;
 public final class OriginAnswer implements AutoCloseable {
     private final ResponseHead head;
     private final ResponseHead requestedHead;
+    private final List<ResponseHead> chain;
     private final Routes.Route route;
     private final HttpTransport.Body body;
 
     OriginAnswer(ResponseHead head, Routes.Route route, HttpTransport.Body body) {
-        this(head, head, route, body);
+        this(head, head, List.of(head), route, body);
     }
 
-    private OriginAnswer(ResponseHead head, ResponseHead requestedHead, Routes.Route route, HttpTransport.Body body) {
+    private OriginAnswer(
+            ResponseHead head,
+            ResponseHead requestedHead,
+            List<ResponseHead> chain,
+            Routes.Route route,
+            HttpTransport.Body body) {
         this.head = head;
         this.requestedHead = requestedHead;
+        this.chain = chain;
         this.route = route;
         this.body = body;
     }
 
-    OriginAnswer withRequestedHead(ResponseHead requested) {
-        return new OriginAnswer(head, requested, route, body);
+    OriginAnswer after(List<ResponseHead> responses, ResponseHead requested) {
+        return new OriginAnswer(head, requested, List.copyOf(responses), route, body);
     }
 
     /** All lines of a header in the last response of the requested server, which may have been a redirect to another server. */
     public List<String> headersOfRequestedServer(String name) {
         return requestedHead.lines(name);
+    }
+
+    /** All lines of a header in the first response of the redirect chain that has it. */
+    public List<String> headersOfChain(String name) {
+        return chain.stream()
+                .map(response -> response.lines(name))
+                .filter(lines -> !lines.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     ResponseHead head() {

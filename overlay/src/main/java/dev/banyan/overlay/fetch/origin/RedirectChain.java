@@ -5,6 +5,7 @@ import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,6 +66,7 @@ final class RedirectChain {
         HttpUrl url = request.url();
         Routes.Route route = first;
         ResponseHead requested = null;
+        List<ResponseHead> responses = new ArrayList<>();
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
             OriginAnswer answer;
             try {
@@ -73,12 +75,13 @@ final class RedirectChain {
             } catch (OriginException e) {
                 throw request.url().sharesCredentialsWith(url) ? e : e.at(url);
             }
+            responses.add(answer.head());
             if (requested == null || request.url().sharesCredentialsWith(url)) {
                 requested = answer.head();
             }
             Optional<String> location = answer.header("Location");
             if (!REDIRECTS.contains(answer.status()) || location.isEmpty()) {
-                return answer.withRequestedHead(requested);
+                return answer.after(responses, requested);
             }
             answer.close();
             cookies.store(url, answer.headers("Set-Cookie"));
