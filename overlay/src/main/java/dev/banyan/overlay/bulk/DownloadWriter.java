@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ public final class DownloadWriter {
     private final Listener listener;
     private final @Nullable MessageDigest content;
     private final MessageDigest chunk = Sha256.create();
+    private final CRC32 checksum = new CRC32();
     private final MessageDigest all = Sha256.create();
     private final ContentSink sink;
     /** Other threads read those of the chunks that the sink was told of. */
@@ -145,6 +147,7 @@ public final class DownloadWriter {
 
     private void digest(byte[] bytes, int from, int length) throws StoreException {
         chunk.update(bytes, from, length);
+        checksum.update(bytes, from, length);
         if (content != null) {
             content.update(bytes, from, length);
         }
@@ -159,6 +162,8 @@ public final class DownloadWriter {
         byte[] digest = chunk.digest();
         all.update(digest);
         chunkDigests[index] = digest;
+        file.checksums().put(index, checksum);
+        checksum.reset();
         byte[] digests = digest;
         if (index == header.chunkCount() - 1) {
             requireRightContent();

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.ChunkChecksums;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.CommitListener;
@@ -57,6 +58,7 @@ final class TransferFile {
     private final PartialCopyCleaner cleaner;
     private final DirectoryStore directories;
     private final FileOpener opener;
+    private final ChunkChecksums checksums;
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
     /** The copy serves other members only, and never gets a name. Set before the first use. */
     private boolean unnamed;
@@ -82,6 +84,8 @@ final class TransferFile {
         this.cleaner = cleaner;
         this.directories = directories;
         this.opener = opener;
+        this.checksums =
+                header.kind().cacheKey().isPresent() ? new ChunkChecksums(header.chunkCount()) : ChunkChecksums.NONE;
     }
 
     /** The original. */
@@ -158,7 +162,11 @@ final class TransferFile {
             @Override
             public void close() {}
         };
-        return new VerifiedFile(chunks, header.fileBytes(), header.chunkBytes(), digests);
+        return new VerifiedFile(chunks, header.fileBytes(), header.chunkBytes(), digests, checksums);
+    }
+
+    ChunkChecksums checksums() {
+        return checksums;
     }
 
     /** Whether this is the source's file. */
@@ -207,6 +215,7 @@ final class TransferFile {
     void store(int index, ByteBuf frame, Supplier<byte[]> page) throws StoreException {
         IncomingFile store = open();
         store.write(header.chunkOffset(index), content(frame));
+        checksums.put(index, content(frame));
         store.claim(index, page);
     }
 

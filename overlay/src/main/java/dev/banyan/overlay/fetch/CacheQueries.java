@@ -3,26 +3,42 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.TransferWiring;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Queries the group for content that another member may have cached and that this node cannot download. On the group's event loop. */
+/** Queries the group for content whose length this node does not know. On the group's event loop. */
 final class CacheQueries {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheQueries.class);
     private static final int OPEN_MAX = 256;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+
     private final TransferWiring wiring;
     private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
+
+    /** For the open queries that allow a download which has not started. */
+    private final Map<String, UnsizedDownload> downloads = new HashMap<>();
 
     CacheQueries(TransferWiring wiring) {
         this.wiring = wiring;
     }
 
-    /** Queries the group; the response fails if no member offers the content in time. */
-    void ask(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+    /**
+     * Queries the group.
+     *
+     * @param download runs if this node gets the lease; without it, the response fails if no member offers the content in time
+     */
+    void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
         CompletableFuture<Optional<SharedCopy>> first = open.get(key);
         if (first != null) {
             pass(first, answer);
@@ -36,9 +52,73 @@ final class CacheQueries {
             return;
         }
         open.put(key, answer);
-        // The root grants this node the download, which lapses; meanwhile all members check their caches.
+        if (download == null) {
+            // The root grants this node the download, which lapses; meanwhile all members check their caches.
+            wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
+        } else {
+            downloads.put(key, download);
+            // Queries complete on the event loop.
+            var unused = answer.whenComplete((content, failure) -> {
+                downloads.remove(key, download);
+                download.cancel();
+            });
+        }
         wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
-        wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
+    }
+
+    /**
+     * Starts the download of a query, now that this node has the lease.
+     *
+     * @param offer announces the cached content; runs on the download's thread
+     * @return false if there is no download to start
+     */
+    boolean download(String key, Executor threads, Runnable offer) {
+        UnsizedDownload download = downloads.remove(key);
+        CompletableFuture<Optional<SharedCopy>> answer = open.get(key);
+        if (download == null || answer == null) {
+            return false;
+        }
+        try {
+            threads.execute(() -> {
+                try {
+                    download.run();
+                    offer.run();
+                    wiring.group().later(() -> {
+                        open.remove(key, answer);
+                        wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+                        answer.complete(Optional.empty());
+                    });
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("the download of {} has ended", key, e);
+                    wiring.group().later(() -> giveUp(key, answer));
+                }
+            });
+            renewLease(key, download, answer);
+        } catch (RejectedExecutionException e) {
+            wiring.group().later(() -> giveUp(key, answer));
+        }
+        return true;
+    }
+
+    private void renewLease(String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
+        wiring.group().later(HEARTBEAT, () -> {
+            if (!answer.isDone()) {
+                if (download.isAlive()) {
+                    wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
+                }
+                renewLease(key, download, answer);
+            }
+        });
+    }
+
+    /** Another member offers the content, but this node cannot store it. */
+    void cannotStore(String key) {
+        Optional.ofNullable(open.get(key))
+                .ifPresent(answer -> wiring.group().later(() -> {
+                    giveUp(key, answer);
+                    // Otherwise the next query would not learn of the transfer, and would start a competing download.
+                    wiring.tell((coordinator, now) -> coordinator.release(now, key));
+                }));
     }
 
     private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {

@@ -78,6 +78,11 @@ final class ContentReader extends InputStream {
         return Optional.of(length == part.length ? part : Arrays.copyOf(part, length));
     }
 
+    /** Returns whether this many bytes can be read without waiting. */
+    boolean hasReady(int bytes) {
+        return result.available() - position >= bytes;
+    }
+
     private void chooseBlockBytes() throws IOException {
         if (blockBytes == 0) {
             recovering(() -> blockBytes = result.delivered().blockBytes(source.blockBytes()));

@@ -6,13 +6,16 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,8 +45,11 @@ public final class FetchRequests {
     private final GroupContext group;
     private final FetchResources resources;
     private final CacheLookups lookups;
+    private final OutputFiles outputs;
 
-    FetchRequests(Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups) {
+    FetchRequests(
+            Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups, OutputFiles outputs) {
+        this.outputs = outputs;
         this.lookups = lookups;
         this.fetches = fetches;
         this.group = group;
@@ -52,13 +58,86 @@ public final class FetchRequests {
 
     /** See {@link dev.banyan.overlay.Group#fetch}. */
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+        return fetch(uri, options, Optional.empty());
+    }
+
+    /**
+     * Like {@link #fetch(URI, FetchOptions)}, for a client that may be writing a file.
+     *
+     * @param output the file on this machine. Segments are also served from it. Since such a client needs no early bytes, content of unknown
+     *     length is shared too
+     */
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         if (options.onlyFromGroup() && options.digest().isPresent()) {
             return cached(options.digest().get());
         }
         return submit(() -> {
             Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
-            return resources.content(checked, !options.onlyFromGroup(), () -> share(checked.content(), options, null));
+            Optional<String> unsized = checked.content().representation().unsizedKey();
+            if (unsized.isPresent() && output.isPresent() && !options.onlyFromGroup()) {
+                checked.body().ifPresent(Origin::close);
+                return fetchUnsized(unsized.get(), checked.content());
+            }
+            return resources.content(checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
         });
+    }
+
+    /** Like {@link #fetch(URI, FetchOptions)}, without a check at the origin. The caller is responsible for the client's authorization. */
+    public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+        return submit(() -> resources.content(
+                new Origin.Opened(content, Optional.empty()),
+                true,
+                sharing(content, FetchOptions.defaults(), Optional.empty())));
+    }
+
+    private FetchResult.Sharing sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
+        return new FetchResult.SegmentedSharing() {
+            @Override
+            public SharedCopy join() throws SharedCopy.Failure {
+                return share(content, options, null);
+            }
+
+            @Override
+            public Optional<Segments> segments() throws OriginException {
+                int bytes = resources.settings().segmentBytes();
+                if (content.bytes() <= bytes || !store().space().accepts((Segments.WINDOW + 1L) * bytes)) {
+                    return Optional.empty();
+                }
+                return Optional.of(new Segments(
+                        resources.origin().checkSegments(content),
+                        options,
+                        bytes,
+                        FetchRequests.this,
+                        () -> output.flatMap(outputs::open)));
+            }
+        };
+    }
+
+    /** Waits for the complete content, so that the client can still turn to the origin after any failure. */
+    private FetchedContent fetchUnsized(String key, OriginContent content) throws IOException {
+        String problem = content.representation().restriction().orElseThrow() + ", and the group could not cache it";
+        UnsizedDownload download = new UnsizedDownload(key, content, resources, this);
+        try {
+            SharedCopy copy = cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, download, answer)));
+            if (copy.bytes() == 0) {
+                group.later(() -> group.later(
+                        UnsizedDownload.FAILURE_KEPT,
+                        () -> resources.downloads().offer(() -> {
+                            if (UnsizedDownload.hasFailed(store(), key)) {
+                                evict(key);
+                            }
+                        })));
+                throw new NotSharedException(problem);
+            }
+            if (copy instanceof IncomingCopy incoming) {
+                incoming.awaitCommit();
+            }
+            FetchResult result = resources.contentOfGroup(key, () -> inquire(key));
+            result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
+            return result;
+        } catch (SharedCopy.Failure e) {
+            throw new NotSharedException(problem + ": " + e.getMessage());
+        }
     }
 
     /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
@@ -104,7 +183,7 @@ public final class FetchRequests {
      */
     SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
-        String key = content.representation().cacheKey().orElseThrow();
+        String key = content.cacheKey().orElseThrow();
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
         FetchRequest request = new FetchRequest(
                 key,
@@ -131,7 +210,7 @@ public final class FetchRequests {
 
     /** The cached copy, or one that another member has cached. Blocks. */
     SharedCopy inquire(String key) throws SharedCopy.Failure {
-        return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, answer)));
+        return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, null, answer)));
     }
 
     private SharedCopy cachedOr(String key, Miss miss) throws SharedCopy.Failure {
@@ -153,6 +232,18 @@ public final class FetchRequests {
         }
         throw new SharedCopy.Failure(
                 "it is evicted as fast as it is cached; raise banyan.origin.limit", Fallback.BYPASS, null);
+    }
+
+    /** Removes a complete entry, and withdraws it from the group. Blocks. */
+    void evict(String key) {
+        if (!isInUse(key) && store().removeEntry(key)) {
+            fetches.evicted(key);
+        }
+    }
+
+    /** Returns whether a transfer is writing the entry, or its readers have not finished. */
+    boolean isInUse(String key) {
+        return fetches.isInUse(store().path(key));
     }
 
     /** Reserves room in the cache and labels the entry. Returns why that is impossible. Blocks. */

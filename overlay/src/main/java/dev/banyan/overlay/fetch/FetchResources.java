@@ -76,6 +76,10 @@ public final class FetchResources implements AutoCloseable {
         return known;
     }
 
+    public OriginSettings settings() {
+        return settings;
+    }
+
     /** The cache; empty if no directory is set. */
     public Optional<ContentCache> store() {
         return store;
@@ -95,7 +99,7 @@ public final class FetchResources implements AutoCloseable {
     }
 
     /** The content of a key, without contacting its origin. Blocking. */
-    public FetchedContent contentOfGroup(String key, FetchResult.Sharing sharing) throws IOException {
+    public FetchResult contentOfGroup(String key, FetchResult.Sharing sharing) throws IOException {
         return FetchResult.ofGroup(wiring, key, sharing);
     }
 

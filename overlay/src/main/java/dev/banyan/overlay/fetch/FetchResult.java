@@ -3,6 +3,7 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.Origin;
@@ -47,6 +48,21 @@ public final class FetchResult implements FetchedContent {
         SharedCopy join() throws SharedCopy.Failure;
     }
 
+    /** Sharing that can fall back to segments if the cache has no room for the whole content. */
+    interface SegmentedSharing extends Sharing {
+        /**
+         * Returns empty if segments would not help. Blocking.
+         *
+         * @throws OriginException if the origin or the request rules them out
+         */
+        Optional<Segments> segments() throws OriginException;
+    }
+
+    @FunctionalInterface
+    private interface Parts {
+        Optional<byte[]> next(ContentReader reader) throws IOException;
+    }
+
     private final FetchWiring wiring;
     private final String name;
     private final long bytes;
@@ -58,6 +74,10 @@ public final class FetchResult implements FetchedContent {
     private final AtomicReference<@Nullable InputStream> unread = new AtomicReference<>();
 
     private volatile @Nullable SharedCopy copy;
+    /** Takes the place of the origin's response while there is no {@link #copy}. */
+    private volatile @Nullable Segments segments;
+    /** The source of the latest bytes, where {@link #copy} does not know it. */
+    private volatile @Nullable From from;
     /** Null if the origin must not be contacted. */
     private volatile @Nullable OriginContent content;
 
@@ -177,12 +197,32 @@ public final class FetchResult implements FetchedContent {
         if (failure.fallback() == Fallback.NONE || failure.fallback() == Fallback.RETRY_ONCE || content == null) {
             throw failure;
         }
-        bypass(String.valueOf(failure.getMessage()));
+        String reason = String.valueOf(failure.getMessage());
+        if (failure.getCause() instanceof NotSharedException && sharing instanceof SegmentedSharing divisible) {
+            try {
+                segments = divisible.segments().orElse(null);
+            } catch (OriginException e) {
+                reason += ", and it cannot be shared in segments: " + e.getMessage();
+            }
+        }
+        if (segments == null) {
+            bypass(reason);
+        } else {
+            from = From.UNDECIDED;
+            copy = null;
+        }
     }
 
-    private void bypass(String reason) {
+    void comesFrom(From source) {
+        from = source;
+    }
+
+    /** Makes new sources read from the origin. */
+    void bypass(String reason) {
         LOG.info("{} is downloaded for one client, bypassing the cache: {}", name, reason);
         bypassReason = Optional.of(reason);
+        segments = null;
+        from = null;
         copy = null;
     }
 
@@ -198,12 +238,17 @@ public final class FetchResult implements FetchedContent {
     }
 
     /**
-     * Requests the content from the origin.
+     * Requests the content in segments, or from the origin.
      *
      * @param offset 0 unless a validator identifies the content
      * @throws IOException a {@link NotSharedException} if the origin now reports another length
      */
     InputStream download(long offset) throws IOException {
+        Segments shared = segments;
+        if (shared != null) {
+            commit();
+            return new SegmentReader(shared, this, offset);
+        }
         InputStream held = unread.getAndSet(null);
         if (held != null && offset == 0) {
             commit();
@@ -282,7 +327,7 @@ public final class FetchResult implements FetchedContent {
     @Override
     public From from() {
         SharedCopy shared = copy;
-        return shared == null ? From.ORIGIN : shared.from();
+        return Objects.requireNonNullElse(from, shared == null ? From.ORIGIN : shared.from());
     }
 
     @Override
@@ -310,10 +355,26 @@ public final class FetchResult implements FetchedContent {
 
     @Override
     public Source<ByteString, NotUsed> content(long position) {
+        return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
+    }
+
+    /** Returns the name of the cache entry that holds or receives the whole content, if there is one. */
+    public Optional<String> cacheEntry() {
+        return Optional.ofNullable(copy == null ? null : content)
+                .flatMap(OriginContent::cacheKey)
+                .map(StoredName::of);
+    }
+
+    /** Like {@link #content(long)}, but emits {@link BlockChecksums}. Materialize it once. */
+    public Source<ByteString, NotUsed> checksums(long position) {
+        return parts(position, new BlockChecksums()::next);
+    }
+
+    private Source<ByteString, NotUsed> parts(long position, Parts parts) {
         requirePosition(position);
         return Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new ContentReader(this, position)),
-                reader -> FetchPool.supplyWhenFree(() -> nextPart(reader), wiring.blocking()),
+                reader -> FetchPool.supplyWhenFree(() -> nextPart(parts, reader), wiring.blocking()),
                 reader -> CompletableFuture.supplyAsync(
                         () -> {
                             reader.close();
@@ -331,9 +392,9 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    private static Optional<ByteString> nextPart(ContentReader reader) {
+    private static Optional<ByteString> nextPart(Parts parts, ContentReader reader) {
         try {
-            return reader.readPart(PART_BYTES_MAX).map(ByteString::fromArrayUnsafe);
+            return parts.next(reader).map(ByteString::fromArrayUnsafe);
         } catch (IOException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }

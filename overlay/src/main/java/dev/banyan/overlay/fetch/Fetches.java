@@ -17,12 +17,14 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchCore;
 import dev.banyan.overlay.fetch.core.FetchEffect;
 import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.FetchHandler;
@@ -59,6 +61,7 @@ public final class Fetches implements FetchHandler {
     private final CacheLookups lookups = new CacheLookups();
     private final FetchRequests requests;
     private final Preloads preloads;
+    private final OutputFiles outputs = new OutputFiles(this::leftOutput);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
@@ -70,7 +73,7 @@ public final class Fetches implements FetchHandler {
         this.resources = resources;
         this.core = new FetchCore(wiring.self());
         this.queries = new CacheQueries(wiring);
-        this.requests = new FetchRequests(this, group, resources, lookups);
+        this.requests = new FetchRequests(this, group, resources, lookups, outputs);
         this.preloads = new Preloads(this, wiring, announcer, resources);
     }
 
@@ -128,12 +131,15 @@ public final class Fetches implements FetchHandler {
     }
 
     /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
-    void inquire(CacheLookups.Lookup lookup, CompletableFuture<Optional<SharedCopy>> answer) {
+    void inquire(
+            CacheLookups.Lookup lookup,
+            @Nullable UnsizedDownload download,
+            CompletableFuture<Optional<SharedCopy>> answer) {
         PendingFetch pending = find(lookup.key());
         if (mustLookAgain(lookup)) {
             answer.complete(Optional.empty());
         } else if (pending == null) {
-            queries.ask(lookup.key(), answer);
+            queries.ask(lookup.key(), download, answer);
         } else {
             answer.complete(Optional.of(pending.copy));
         }
@@ -155,6 +161,11 @@ public final class Fetches implements FetchHandler {
         later(() -> core.evicted(key));
     }
 
+    /** An output file no longer has a segment. Any thread. */
+    private void leftOutput(String key) {
+        later(() -> core.isCached(key) ? List.of() : core.evicted(key));
+    }
+
     /** Ends a download of this node for an operator. Any thread. */
     public void cancel(TransferId id, String reason) {
         group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(wiring.nowNanos(), header, reason))));
@@ -164,6 +175,7 @@ public final class Fetches implements FetchHandler {
     public void close(String reason) {
         apply(core.close(reason));
         queries.close(reason);
+        outputs.close();
     }
 
     // ---- the group
@@ -173,7 +185,8 @@ public final class Fetches implements FetchHandler {
         resources
                 .store()
                 .ifPresent(store -> resources.downloads().offer(() -> {
-                    if (store.has(key)) {
+                    if ((store.has(key) && !UnsizedDownload.hasFailed(store, key))
+                            || outputs.find(key).isPresent()) {
                         later(() -> core.foundInCache(key));
                     }
                 }));
@@ -188,6 +201,9 @@ public final class Fetches implements FetchHandler {
     public ContentSink started(TransferHeader header, CompletionStage<Void> closed) {
         apply(core.started(header, whyNotStored(header).isEmpty()));
         if (core.role(header) == FetchCore.Role.PASS_ON) {
+            if (!header.source().equals(wiring.self())) {
+                queries.cannotStore(FetchCore.keyOf(header));
+            }
             return ContentSink.NONE;
         }
         PendingFetch pending =
@@ -262,7 +278,9 @@ public final class Fetches implements FetchHandler {
     TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
         SendSettings settings = wiring.settings();
         int stripes = settings.stripesForSome(bytes, settings.stripes());
-        int chunkBytes = TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes));
+        // Segments overlap in time, so they keep the links busy with larger chunks.
+        long pipelinedBytes = CacheKeys.isSegment(fetch.key()) ? bytes * Segments.WINDOW : bytes;
+        int chunkBytes = TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(pipelinedBytes, stripes));
         return new TransferHeader(
                 wiring.nextId(),
                 wiring.self(),
@@ -433,7 +451,10 @@ public final class Fetches implements FetchHandler {
 
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
-            resources.store().ifPresent(store -> resources.downloads().offer(() -> serve(store, effect)));
+            Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
+            if (!queries.download(effect.key(), resources.downloads(), offer)) {
+                resources.downloads().offer(offer);
+            }
         }
 
         @Override
@@ -464,7 +485,8 @@ public final class Fetches implements FetchHandler {
         String key = effect.key();
         CachedFile file;
         try {
-            file = store.open(key, () -> evicted(key));
+            Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
+            file = output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
         } catch (StoreException e) {
             // The grant lapses, and a member that waits for the content downloads it.
             LOG.debug("{} is no longer cached", key, e);

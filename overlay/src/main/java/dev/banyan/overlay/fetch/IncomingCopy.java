@@ -9,6 +9,7 @@ import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -71,8 +72,10 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     @Override
     public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
-        if (!digestChecked && key.startsWith(Digests.KEY)) {
-            requireDigest(source);
+        String identity =
+                key.startsWith(CacheKeys.UNSIZED) && bytes > 0 ? key.substring(CacheKeys.UNSIZED.length()) : key;
+        if (!digestChecked && identity.startsWith(Digests.KEY)) {
+            requireDigest(source, identity);
         }
         store.seal(key, source);
         synchronized (this) {
@@ -84,11 +87,11 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     }
 
     /** Chunk digests prove only that the copy equals the sender's, and a sender of an earlier release does not verify its cache. */
-    private void requireDigest(VerifiedFile source) throws StoreException {
+    private void requireDigest(VerifiedFile source, String digest) throws StoreException {
         MessageDigest whole = Sha256.create();
         source.forEachChunk(whole::update);
         try {
-            Digests.requireKey(key, whole);
+            Digests.requireKey(digest, whole);
         } catch (StoreException e) {
             owner.receivedWrongContent("another member sent a damaged copy: " + e.getMessage());
             throw e;

@@ -14,7 +14,7 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads content from its origin, bypassing the cache. Only content with a strong validator is requested from an offset: a digest can be checked
+ * Reads content as one stream: a response that bypasses the cache, or {@link Segments}. Only content with a strong validator is requested from an offset: a digest can be checked
  * only over all bytes, and without either nothing says that a range belongs to the same content.
  */
 final class OriginBlocks implements BlockSource {

@@ -56,6 +56,9 @@ public final class OriginDownload {
      */
     public void run(long offset, Sink sink) throws IOException {
         position = offset;
+        if (content.segment().isPresent()) {
+            wiring.pause().sleep(content.segment().get().delay());
+        }
         while (position < content.bytes()) {
             try {
                 copy(sink);

@@ -26,6 +26,7 @@ import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupContext;
@@ -353,6 +354,11 @@ public final class GroupMember implements Group {
     /** See {@link dev.banyan.overlay.fetch.FetchRequests#cached}. */
     public CompletionStage<FetchedContent> cached(String key) {
         return Callbacks.handOver(fetches().requests().cached(key));
+    }
+
+    /** Returns the download requests, for the servers of a standalone node. */
+    public FetchRequests downloads() {
+        return fetches().requests();
     }
 
     /** Sends piped input, and calls {@code started} on the stream's thread when the transfer starts, possibly before the input ends. */

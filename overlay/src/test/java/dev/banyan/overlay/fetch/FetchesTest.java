@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,7 +64,11 @@ class FetchesTest {
     void start(@TempDir Path cache) {
         resources = new FetchResources(
                 new OriginSettings(
-                        Optional.of(cache), 1 << 20, OriginSettings.defaults().http()),
+                        Optional.of(cache),
+                        1 << 20,
+                        1 << 20,
+                        Duration.ZERO,
+                        OriginSettings.defaults().http()),
                 "a");
         fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources);
     }
@@ -160,7 +165,7 @@ class FetchesTest {
         receive();
         group.runTasks();
         CompletableFuture<Optional<SharedCopy>> joined = new CompletableFuture<>();
-        fetches.inquire(new CacheLookups().begin(KEY), joined);
+        fetches.inquire(new CacheLookups().begin(KEY), null, joined);
 
         endOffer();
         closeTransfer();

@@ -98,7 +98,7 @@ public interface AdminBackend {
      *
      * @throws dev.banyan.overlay.OverlayException if the download cannot start
      */
-    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
+    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output);
 
     /**
      * Preloads a URL into other members' caches; see {@link dev.banyan.overlay.Group#preload}.

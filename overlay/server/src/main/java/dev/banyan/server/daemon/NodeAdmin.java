@@ -346,8 +346,8 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return group.fetch(uri, options);
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
+        return group.downloads().fetch(uri, options, output);
     }
 
     @Override

@@ -104,8 +104,7 @@ public final class StandaloneNode implements AutoCloseable {
                 standalone.ended = node.ended().whenComplete((done, failure) -> export.close());
                 node.trace(new OpenTelemetryTracer(export.openTelemetry()));
             }
-            standalone.mirror =
-                    MirrorServer.start(server.mirror(), standalone.group, standalone.group::cached, node.origins());
+            standalone.mirror = MirrorServer.start(server.mirror(), standalone.group::downloads, node.origins());
             standalone.startIssuer(() -> issuer, server.issuer());
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());

@@ -63,7 +63,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     }
 
     private boolean send(boolean onlyCached) throws IOException {
-        FetchedContent content = pull.fetch(path, onlyCached);
+        FetchedContent content = onlyCached ? pull.fetch(path, true) : pull.fetchBlob(path);
         if (exchange().isHead()) {
             respond(Status.OK, content.bytes());
             return true;

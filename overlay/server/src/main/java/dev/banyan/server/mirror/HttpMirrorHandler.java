@@ -1,7 +1,5 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
@@ -9,8 +7,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the requests on one port of the HTTP mirror, and reports failures as plain text.
  *
- * @param fetch downloads content through the group
+ * @param group downloads content through the group
  */
-record HttpMirrorHandler(
-        MirroredOrigin mirrored,
-        Supplier<Origin> origin,
-        BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch)
+record HttpMirrorHandler(MirroredOrigin mirrored, Supplier<Origin> origin, GroupDownloads group)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
 

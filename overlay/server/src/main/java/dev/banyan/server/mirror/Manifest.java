@@ -81,6 +81,9 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         } catch (IOException e) {
             throw new GroupException(e);
         }
+        if (!onlyCached) {
+            recordLayers(body);
+        }
         pull.exchange()
                 .responseHeaders()
                 .set("Content-Type", type)
@@ -88,6 +91,14 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                 .set(Blob.SOURCE, content.from().name());
         pull.exchange().respond(Status.OK, body);
         return true;
+    }
+
+    private void recordLayers(byte[] body) {
+        try {
+            pull.client().layers().add(path.name(), JSON.readTree(body));
+        } catch (IOException e) {
+            // The client judges the manifest. Its layers are then requested and authorized one by one.
+        }
     }
 
     /** The media type of a manifest that no member has seen a response for, as after a preload. Only OCI manifests may omit the field. */

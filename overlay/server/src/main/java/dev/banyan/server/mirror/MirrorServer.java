@@ -1,9 +1,8 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
@@ -11,7 +10,6 @@ import dev.banyan.server.http.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,8 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The registry and HTTP mirrors of a node, on the loopback address. It does not depend on the ActorSystem, so pulls continue while the node replaces
@@ -44,29 +42,26 @@ public final class MirrorServer implements AutoCloseable {
      * Binds the configured ports, if any, and starts serving.
      *
      * @param group downloads and shares manifests and blobs
-     * @param kept finds cached content by key in the group, without contacting its origin
      * @throws OverlayException if a port cannot be bound
      */
-    public static MirrorServer start(
-            MirrorSettings settings,
-            Group group,
-            Function<String, CompletionStage<FetchedContent>> kept,
-            FetchResources origins) {
-        return start(settings, group::fetch, kept, origins);
+    public static MirrorServer start(MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins) {
+        return start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins);
     }
 
-    /** @param fetch is {@link Group#fetch} */
+    /** @param kept finds cached content by key in the group, without contacting its origin */
     static MirrorServer start(
             MirrorSettings settings,
-            BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> fetch,
+            GroupDownloads fetch,
             Function<String, CompletionStage<FetchedContent>> kept,
             FetchResources origins) {
         MirrorServer mirror = new MirrorServer();
         if (settings.isOn()) {
             Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
             Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
-            Function<Registry, RegistryClient> clients =
-                    registry -> known.computeIfAbsent(registry, absent -> new RegistryClient(absent, origins, fetch));
+            Function<Registry, RegistryClient> clients = registry -> known.computeIfAbsent(
+                    registry,
+                    absent -> new RegistryClient(
+                            absent, origins, fetch, origins.settings().reuseAuthorization()));
             mirror.listen(
                     "banyan-mirror", settings.allPorts(), port -> new MirrorHandler(settings, port, clients, tags));
         }

@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.FetchResult;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.Representation;
@@ -41,21 +42,18 @@ final class MirroredRequest {
             Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
 
     private final HttpExchange exchange;
-    private final URI uri;
     private final HttpMirrorHandler mirror;
     private final Origin origin;
-    private final FetchOptions options;
     private final OriginRequest request;
 
     MirroredRequest(HttpExchange exchange, URI uri, HttpMirrorHandler mirror) {
         this.exchange = exchange;
-        this.uri = uri;
         this.mirror = mirror;
         this.origin = mirror.origin().get();
         Map<String, String> selectors = MirroredHeaders.ofRequest(exchange, MirroredHeaders.SELECTORS);
         // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
         selectors.remove("Accept", "*/*");
-        this.options = FetchOptions.defaults().withHeaders(selectors);
+        FetchOptions options = FetchOptions.defaults().withHeaders(selectors);
         this.request = Origin.request(uri, options);
     }
 
@@ -132,7 +130,7 @@ final class MirroredRequest {
             return false;
         }
         try {
-            FetchedContent content = fetch();
+            FetchedContent content = fetch(offered);
             // A client would time out while it waits for an offset that is ahead of the download.
             if (content.bypassReason().isPresent()
                     || !FetchResult.matches(content, offered)
@@ -161,9 +159,10 @@ final class MirroredRequest {
                         && (expected.equals(probe.header("ETag")) || expected.equals(probe.header("Last-Modified"))));
     }
 
-    private FetchedContent fetch() throws IOException, ExecutionException, InterruptedException {
-        CompletableFuture<FetchedContent> content =
-                mirror.fetch().apply(uri, options).toCompletableFuture();
+    private FetchedContent fetch(Representation offered) throws IOException, ExecutionException, InterruptedException {
+        CompletableFuture<FetchedContent> content = mirror.group()
+                .fetchAuthorized(new OriginContent(request, offered))
+                .toCompletableFuture();
         CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
                 .get();
         if (!content.isDone()) {

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -105,9 +106,63 @@ final class Pull {
      * @throws GroupException if the group cannot deliver it, or the registry refuses it
      */
     FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
-        FetchOptions options = FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
-        FetchedContent content =
-                await(client.fetch(uri(path), onlyCached ? options.withoutOrigin() : options), unused -> {});
+        return shared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
+    }
+
+    /**
+     * Gets a blob through the group, reusing a recent authorization if there is one, and starts on the small layers that follow it. Those only
+     * enter the cache: the client's requests for them are authorized like any other.
+     */
+    FetchedContent fetchBlob(RegistryPath path) throws IOException {
+        Optional<CompletableFuture<OptionalLong>> earlier =
+                client.authorizations().find(identity(path), System.nanoTime());
+        OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), unused -> {}) : OptionalLong.empty();
+        FetchedContent content = shared(
+                bytes.isPresent()
+                        ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
+                        : fetchChecked(path));
+        if (exchange.header("Range").isEmpty()) {
+            client.layers().takeFollowing(path).forEach(this::readAhead);
+        }
+        return content;
+    }
+
+    /** A check is worth its request only if the client's own request can reuse it. */
+    private void readAhead(ImageLayers.Layer layer) {
+        RegistryPath path = layer.path();
+        if (!client.authorizations().areReused()) {
+            var unused = client.fetchAuthorized(uri(path), options(path), layer.bytes());
+        } else if (client.authorizations()
+                .find(identity(path), System.nanoTime())
+                .isEmpty()) {
+            var unused = fetchChecked(path);
+        }
+    }
+
+    private CompletableFuture<FetchedContent> fetchChecked(RegistryPath path) {
+        long startNanos = System.nanoTime();
+        CompletableFuture<FetchedContent> content = client.fetch(uri(path), options(path));
+        client.authorizations()
+                .add(
+                        identity(path),
+                        startNanos,
+                        content.thenApply(found -> found.bypassReason().isEmpty()
+                                        ? OptionalLong.of(found.bytes())
+                                        : OptionalLong.empty())
+                                .exceptionally(failure -> OptionalLong.empty()));
+        return content;
+    }
+
+    private String identity(RegistryPath path) {
+        return uri(path) + "\n" + exchange.headers("Authorization");
+    }
+
+    private FetchOptions options(RegistryPath path) {
+        return FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
+    }
+
+    private FetchedContent shared(CompletableFuture<FetchedContent> request) throws IOException {
+        FetchedContent content = await(request, unused -> {});
         if (content.bypassReason().isPresent()) {
             // Each read of such content starts at byte 0; a relayed request can ask for a range.
             throw new GroupException(content.bypassReason().get());

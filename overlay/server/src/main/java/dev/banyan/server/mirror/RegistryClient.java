@@ -4,17 +4,20 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.Representation;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,17 +37,17 @@ final class RegistryClient {
 
     private final Registry registry;
     private final FetchResources origins;
-    private final BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group;
+    private final GroupDownloads group;
+    private final Authorizations authorizations;
+    private final ImageLayers layers = new ImageLayers(System::nanoTime);
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
     private final Semaphore pending = new Semaphore(PENDING_MAX);
 
     private long nextWarningNanos = System.nanoTime();
 
-    /** @param group is {@link dev.banyan.overlay.Group#fetch} */
-    RegistryClient(
-            Registry registry,
-            FetchResources origins,
-            BiFunction<URI, FetchOptions, CompletionStage<FetchedContent>> group) {
+    /** @param reuse how long an authorization is reused */
+    RegistryClient(Registry registry, FetchResources origins, GroupDownloads group, Duration reuse) {
+        this.authorizations = new Authorizations(reuse);
         this.registry = registry;
         this.origins = origins;
         this.group = group;
@@ -52,6 +55,14 @@ final class RegistryClient {
 
     Registry registry() {
         return registry;
+    }
+
+    ImageLayers layers() {
+        return layers;
+    }
+
+    Authorizations authorizations() {
+        return authorizations;
     }
 
     RegistryHealth health() {
@@ -73,12 +84,20 @@ final class RegistryClient {
 
     /** Gets content through the group. The future fails with a {@link GroupException}. */
     CompletableFuture<FetchedContent> fetch(URI uri, FetchOptions options) {
-        return options.onlyFromGroup() ? fromGroup(uri, options) : tracked(() -> fromGroup(uri, options));
+        Supplier<CompletableFuture<FetchedContent>> request = () -> fromGroup(() -> group.fetch(uri, options));
+        return options.onlyFromGroup() ? request.get() : tracked(request);
     }
 
-    private CompletableFuture<FetchedContent> fromGroup(URI uri, FetchOptions options) {
+    /** Like {@link #fetch}, for a blob of known size, without asking the registry for authorization. */
+    CompletableFuture<FetchedContent> fetchAuthorized(URI uri, FetchOptions options, long bytes) {
+        Representation blob = new Representation(
+                OptionalLong.of(bytes), options.digest().map(Representation.ByDigest::new), Optional.empty());
+        return fromGroup(() -> group.fetchAuthorized(new OriginContent(Origin.request(uri, options), blob)));
+    }
+
+    private static CompletableFuture<FetchedContent> fromGroup(Supplier<CompletionStage<FetchedContent>> request) {
         try {
-            return group.apply(uri, options).toCompletableFuture().exceptionally(fault -> {
+            return request.get().toCompletableFuture().exceptionally(fault -> {
                 throw new CompletionException(new GroupException(unwrap(fault)));
             });
         } catch (OverlayException e) {

@@ -275,4 +275,45 @@ class HttpMirrorTest {
 
         assertThat(String.join("\n", lines)).contains("https://origin.test", "http://127.0.0.1:5010");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://upstream.test", "/repo"})
+    void keepsTheNextPageOnTheMirror(String prefix) throws Exception {
+        origin.answer("/repo/pages", exchange -> {
+            exchange.getResponseHeaders().set("Link", "<" + prefix + "/pages?cursor=2>; rel=\"next\"");
+            origin.send(exchange, bytes("[]"), TAG);
+        });
+        HttpResponse<String> response = send("GET", "/pages");
+        assertThat(response.headers().firstValue("Link")).contains("<" + response.uri() + "?cursor=2>; rel=\"next\"");
+    }
+
+    @Test
+    void keepsTheMetadataOfAHubThatTheOriginRedirectsTo() throws Exception {
+        try (WebServer hub = new WebServer().file("/cached", bytes(LARGE), TAG)) {
+            hub.answer("/model", exchange -> {
+                exchange.getResponseHeaders().set("X-Repo-Commit", "abc");
+                exchange.getResponseHeaders().set("Location", "/cached?etag=1");
+                exchange.sendResponseHeaders(307, -1);
+            });
+            origin.answer("/repo/alias", exchange -> {
+                exchange.getResponseHeaders().set("Location", hub.uri("/model").toString());
+                exchange.sendResponseHeaders(308, -1);
+            });
+            assertThat(send("HEAD", "/alias").headers().map())
+                    .containsEntry("x-repo-commit", List.of("abc"))
+                    .containsEntry("content-length", List.of("100000"));
+        }
+    }
+
+    @Test
+    void validatesOnceAndNeverCachesACompressedVariant() throws Exception {
+        origin.answer("/repo/text", exchange -> {
+            boolean isPlain = "identity".equals(exchange.getRequestHeaders().getFirst("Accept-Encoding"));
+            origin.send(exchange, bytes(isPlain ? LARGE : "compressed"), TAG);
+        });
+        assertThat(send("GET", "/text", "Accept-Encoding", "gzip").body()).isEqualTo(LARGE);
+        assertThat(origin.requests())
+                .filteredOn(line -> line.endsWith("/text"))
+                .containsExactly("PROBE /repo/text", "GET /repo/text");
+    }
 }

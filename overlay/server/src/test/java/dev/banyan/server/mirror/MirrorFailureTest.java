@@ -13,6 +13,7 @@ import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
@@ -153,10 +154,21 @@ class MirrorFailureTest {
         }
         MirrorSettings settings = new MirrorSettings(
                 0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin, new TreeMap<>());
-        mirror = MirrorServer.start(settings, this::fetch, key -> notShared(), origins);
+        GroupDownloads downloads = new GroupDownloads() {
+            @Override
+            public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+                return fromGroup(options);
+            }
+
+            @Override
+            public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+                return fromGroup(FetchOptions.defaults());
+            }
+        };
+        mirror = MirrorServer.start(settings, downloads, key -> notShared(), origins);
     }
 
-    private CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+    private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {
         return group.filter(content -> !isCachedOnly || options.onlyFromGroup())
                 .<CompletionStage<FetchedContent>>map(CompletableFuture::completedFuture)
                 .orElseGet(MirrorFailureTest::notShared);

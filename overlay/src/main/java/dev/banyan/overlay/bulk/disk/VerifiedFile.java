@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** A file that is read only in whole chunks, each compared with its SHA-256 before any of it is returned. Blocking; several threads. */
+/** A file that is read only in whole chunks, each compared with its SHA-256 or its {@link ChunkChecksums checksum} before any of it is returned. Blocking; several threads. */
 public final class VerifiedFile implements ChunkFile {
     /** The expected digests. */
     @FunctionalInterface
@@ -19,9 +19,17 @@ public final class VerifiedFile implements ChunkFile {
     private final long sizeBytes;
     private final int chunkBytes;
     private final ChunkDigests digests;
+    private final ChunkChecksums checksums;
 
     /** Wraps a file. Closing the result closes it. */
     public VerifiedFile(ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests) {
+        this(file, sizeBytes, chunkBytes, digests, ChunkChecksums.NONE);
+    }
+
+    /** Wraps a file that this process is writing. */
+    public VerifiedFile(
+            ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests, ChunkChecksums checksums) {
+        this.checksums = checksums;
         this.file = file;
         this.sizeBytes = sizeBytes;
         this.chunkBytes = chunkBytes;
@@ -85,7 +93,8 @@ public final class VerifiedFile implements ChunkFile {
     private void readChunk(int index, int size, ByteBuf into) throws StoreException {
         int begin = into.writerIndex();
         file.read((long) index * chunkBytes, size, into);
-        if (!Arrays.equals(Digests.ofChunk(into.slice(begin, size)), digests.of(index))) {
+        ByteBuf chunk = into.slice(begin, size);
+        if (!checksums.confirm(index, chunk) && !Arrays.equals(Digests.ofChunk(chunk), digests.of(index))) {
             into.writerIndex(begin);
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,

@@ -2,6 +2,7 @@ package dev.banyan.overlay.fetch.cache;
 
 import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.fetch.cache.ContentCache.StoredFile;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +29,33 @@ public final class CacheSpace {
     /** Metadata is written before its content, so only old metadata without content is left over from a failed download. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
+    /** Segments leave this much of the disk free, because their client may be writing its output file to it. */
+    private static final int SPARE_SEGMENTS = 8;
+
+    /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
+    private static final long SMALL_BYTES = 1 << 20;
+
+    /** How long the room that a listing found is relied on. Other programs also use the disk. */
+    private static final Duration LISTING_VALID = Duration.ofSeconds(5);
+
     private final ContentCache store;
     private final long bytesMax;
     /** Lengths of incoming content, by entry name. */
     private final Map<String, Long> reservations = new ConcurrentHashMap<>();
 
+    /** The room that the last listing left, minus what was reserved since. Guarded by this. */
+    private long spareBytes;
+
+    private long listedNanos;
+
     CacheSpace(ContentCache store, long bytesMax) {
         this.store = store;
         this.bytesMax = bytesMax;
+    }
+
+    /** Returns the size limit of all content. */
+    public long limitBytes() {
+        return bytesMax;
     }
 
     /** Whether content of this length is within the size limit. */
@@ -62,6 +82,13 @@ public final class CacheSpace {
                     "the cache directory " + store.directory() + " is not writable (banyan.origin.directory)");
         }
         synchronized (this) {
+            if (bytes <= SMALL_BYTES
+                    && bytes + METADATA_BYTES <= spareBytes
+                    && System.nanoTime() - listedNanos < LISTING_VALID.toNanos()) {
+                spareBytes -= bytes + METADATA_BYTES;
+                reservations.put(ContentCache.nameOf(store.path(key)), bytes);
+                return Optional.empty();
+            }
             return reserve(key, bytes, FreeSpace.of(store.directory().toFile()), isBusy, evicted);
         }
     }
@@ -83,6 +110,7 @@ public final class CacheSpace {
         long writtenBytes = sum(files, file -> reserved.containsKey(ContentCache.nameOf(file.path())));
         long overLimit = sum(files, file -> true) - writtenBytes + reservedBytes - bytesMax;
         long neededOnDisk = reservedBytes - writtenBytes + bytes / METADATA_SHARE + METADATA_BYTES;
+        neededOnDisk += CacheKeys.isSegment(key) ? SPARE_SEGMENTS * bytes : 0;
         long overDisk = freeBytes.isPresent() ? neededOnDisk - freeBytes.getAsLong() : 0;
 
         List<StoredFile> victims = new ArrayList<>();
@@ -97,6 +125,8 @@ public final class CacheSpace {
         if (freed >= Math.max(overLimit, overDisk)) {
             freed = evict(victims, evicted);
         }
+        spareBytes = freed - Math.max(overLimit, overDisk);
+        listedNanos = System.nanoTime();
         if (freed < overLimit) {
             return Optional.of("the cache has no room for " + bytes
                     + " bytes in addition to the content in use; raise banyan.origin.limit");

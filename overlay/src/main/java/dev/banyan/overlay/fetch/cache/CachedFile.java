@@ -1,7 +1,5 @@
 package dev.banyan.overlay.fetch.cache;
 
-import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
@@ -9,7 +7,6 @@ import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -20,18 +17,14 @@ public final class CachedFile implements SourceContent {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
     private final Path path;
-    private final FileChannel channel;
-    private final DigestFile digests;
     private final VerifiedFile verified;
     private final Consumer<StoreException> evict;
 
-    /** Takes over the channel and the digests. */
-    CachedFile(Path path, FileChannel channel, DigestFile digests, Consumer<StoreException> evict) {
+    /** Takes ownership of the file. */
+    CachedFile(Path path, VerifiedFile verified, Consumer<StoreException> evict) {
         this.path = path;
-        this.channel = channel;
-        this.digests = digests;
+        this.verified = verified;
         this.evict = evict;
-        this.verified = new VerifiedFile(new Raw(), digests.contentBytes(), digests.chunkBytes(), digests::digest);
     }
 
     public VerifiedFile verified() {
@@ -92,26 +85,10 @@ public final class CachedFile implements SourceContent {
 
     @Override
     public void close() {
-        try (digests) {
-            channel.close();
+        try {
+            verified.close();
         } catch (IOException e) {
             LOG.warn("cannot close {}: {}", path, e.toString());
-        }
-    }
-
-    private final class Raw implements ChunkFile {
-        @Override
-        public void read(long position, int length, ByteBuf into) throws StoreException {
-            try {
-                Positional.read(channel, position, length, into);
-            } catch (IOException e) {
-                throw StoreException.of("read", path, e);
-            }
-        }
-
-        @Override
-        public void close() {
-            CachedFile.this.close();
         }
     }
 }

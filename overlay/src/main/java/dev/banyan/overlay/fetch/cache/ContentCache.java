@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -172,7 +173,15 @@ public final class ContentCache {
             FileChannel channel = FileChannel.open(path);
             try {
                 DigestFile digests = DigestFile.open(path, channel.size());
-                return new CachedFile(path, channel, digests, failure -> evict(path, identity, failure, evicted));
+                FileRegion content = new FileRegion(path, channel, 0, () -> {
+                    try (digests) {
+                        channel.close();
+                    }
+                });
+                return new CachedFile(
+                        path,
+                        new VerifiedFile(content, digests.contentBytes(), digests.chunkBytes(), digests::digest),
+                        failure -> evict(path, identity, failure, evicted));
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -225,6 +234,27 @@ public final class ContentCache {
                 CacheMigration.addDigests(part, key);
                 Files.move(part, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** Writes the content of a new entry. */
+    @FunctionalInterface
+    public interface Producer {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Stores an entry of any length. Unlike {@link #put}, it does not block readers of other entries, and must not replace an entry. */
+    public void add(String key, Producer content) throws IOException {
+        prepare();
+        Path part = temporaryFor(path(key));
+        try {
+            try (OutputStream out = Files.newOutputStream(part)) {
+                content.writeTo(out);
+            }
+            CacheMigration.addDigests(part, key);
+            Files.move(part, path(key), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(part);
         }
@@ -283,6 +313,11 @@ public final class ContentCache {
     /** Removes content. A running node downloads it again on the next request. Returns whether it is gone. */
     public boolean remove(Item item) {
         return remove(item.path());
+    }
+
+    /** Removes a complete entry. Returns whether there was one. */
+    public boolean removeEntry(String key) {
+        return has(key) && remove(path(key));
     }
 
     /** Removes a file, and the entry's metadata unless its complete content remains. */

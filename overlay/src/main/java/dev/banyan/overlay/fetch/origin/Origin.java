@@ -9,6 +9,7 @@ import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -190,9 +191,13 @@ public final class Origin implements AutoCloseable {
         return new Opened(opened.content(), Optional.empty());
     }
 
-    /** Closes a body that this class has returned, which never fails. */
+    /** Closes a body of a download, which never fails. */
     public static void close(InputStream body) {
-        ((HttpTransport.Body) body).close();
+        try {
+            body.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -222,6 +227,9 @@ public final class Origin implements AutoCloseable {
      * @throws OriginException if the origin does not serve it; {@link OriginException#isChanged} if it cannot prove that it serves the same bytes
      */
     public InputStream open(OriginContent content, long offset) throws OriginException {
+        if (content.segment().isPresent()) {
+            return rangeRequests(content, timeout).open(offset, (int) (content.bytes() - offset));
+        }
         OriginRequest request = content.request();
         Representation expected = content.representation();
         // Without a length, a part that ends early could not be told from the rest.
@@ -262,21 +270,59 @@ public final class Origin implements AutoCloseable {
      * @return empty if {@link RangeRules} excludes the content, or other downloads occupy the buffers
      */
     public Optional<InputStream> openParallel(OriginContent content, long offset, Executor threads) {
-        long remainingBytes = content.bytes() - offset;
+        // Segments follow each other, so the size of the whole file decides.
+        long remainingBytes = content.representation().length().orElse(0) - offset;
         // One range at a time would be slower than one response.
         if (!ranges.applyTo(content.request(), content.representation(), remainingBytes)
                 || rangePermits.availablePermits() < 2
                 || !rangePermits.tryAcquire()) {
             return Optional.empty();
         }
+        int rangeBytes = Math.min(
+                ranges.rangeBytes(remainingBytes),
+                content.segment()
+                        .map(part -> ranges.segmentRangeBytes(part.bytes()))
+                        .orElse(Integer.MAX_VALUE));
         Duration limit = RANGE_TIMEOUT.compareTo(timeout) < 0 ? RANGE_TIMEOUT : timeout;
-        RangeRequests requests = new RangeRequests(
-                content, rules, routes, request -> new RedirectChain(transport, routes, request, logins, limit));
         return Optional.of(new ParallelBody(
-                requests,
+                rangeRequests(content, limit),
                 offset,
-                new ParallelBody.Resources(
-                        ranges.connections(), ranges.rangeBytes(remainingBytes), rangePermits, threads)));
+                new ParallelBody.Resources(ranges.connections(), rangeBytes, rangePermits, threads)));
+    }
+
+    private RangeRequests rangeRequests(OriginContent content, Duration limit) {
+        return new RangeRequests(
+                content, rules, routes, request -> new RedirectChain(transport, routes, request, logins, limit));
+    }
+
+    /**
+     * Checks that content can be downloaded in segments, and returns it as its validator identifies it. A digest cannot identify a segment.
+     *
+     * @throws OriginException with the reason if it cannot
+     */
+    public OriginContent checkSegments(OriginContent content) throws OriginException {
+        OriginRequest request =
+                new OriginRequest(content.request().url(), content.request().headers(), Optional.empty());
+        if (!ranges.allowsSeries(request)) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT,
+                    ranges.connections() == 1
+                            ? "banyan.origin.connections = 1 disables range requests"
+                            : "its credentials may expire between range requests (banyan.origin.parallel-with-credentials)");
+        }
+        try (OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(Optional.empty()))) {
+            Representation found = describe(request, answer);
+            boolean isSame = content.request().digest().isPresent()
+                    ? found.length().equals(content.representation().length())
+                    : found.isSameAs(content.representation());
+            Optional<String> obstacle = answer.status() == ResponseHead.PARTIAL_CONTENT && isSame
+                    ? found.restriction()
+                    : Optional.of("the origin does not serve ranges of it");
+            if (obstacle.isPresent()) {
+                throw new OriginException(OriginException.Kind.PERMANENT, obstacle.get());
+            }
+            return new OriginContent(request, found);
+        }
     }
 
     private static InputStream skip(OriginRequest request, OriginAnswer answer, long bytes) throws OriginException {

@@ -3,6 +3,7 @@ package dev.banyan.overlay.fetch.origin;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -10,8 +11,11 @@ import java.util.Optional;
  *
  * @param directory of the cache; empty if there is none
  * @param bytesMax size limit of the cache
+ * @param segmentBytes the unit in which content that does not fit into the cache is shared; 1 MiB to 1 GiB
+ * @param reuseAuthorization how long the registry mirror reuses the check of a blob request; zero to 60 s
  */
-public record OriginSettings(Optional<Path> directory, long bytesMax, HttpSettings http) {
+public record OriginSettings(
+        Optional<Path> directory, long bytesMax, int segmentBytes, Duration reuseAuthorization, HttpSettings http) {
     private static final String KEPT_IN_STATE = "content";
 
     /**
@@ -21,9 +25,16 @@ public record OriginSettings(Optional<Path> directory, long bytesMax, HttpSettin
      */
     public static OriginSettings from(Section section, Optional<Path> stateDirectory) {
         return new OriginSettings(
-                section.optionalPath("directory").or(() -> stateDirectory.map(state -> state.resolve(KEPT_IN_STATE))),
+                directory(section, stateDirectory),
                 section.bytesBetween(0, Long.MAX_VALUE, "limit"),
+                (int) section.bytesBetween(1 << 20, 1 << 30, "segment-size", 64 << 20),
+                section.durationBetween(Duration.ZERO, Duration.ofSeconds(60), "reuse-authorization", Duration.ZERO),
                 HttpSettings.from(section, System.getenv()));
+    }
+
+    /** Reads only the cache directory. */
+    public static Optional<Path> directory(Section section, Optional<Path> stateDirectory) {
+        return section.optionalPath("directory").or(() -> stateDirectory.map(state -> state.resolve(KEPT_IN_STATE)));
     }
 
     /** The settings of a command that has no node configuration. */

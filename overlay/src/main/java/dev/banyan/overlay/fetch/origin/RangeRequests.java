@@ -38,11 +38,13 @@ final class RangeRequests {
     }
 
     /**
-     * Opens a range. The caller closes it.
+     * Opens a range, at a position within the content or segment. The caller closes it.
      *
      * @throws OriginException unless the response is exactly this range of this version
      */
-    InputStream open(long offset, int bytes) throws OriginException {
+    InputStream open(long position, int bytes) throws OriginException {
+        long offset =
+                position + content.segment().map(OriginContent.Segment::offset).orElse(0L);
         Target known = redirect;
         if (known != null) {
             try {

@@ -5,6 +5,15 @@ public final class FetchHeaders {
     /** Request: a random ID. A repeated request with the same ID and body joins the first one if that is still waiting for data. */
     public static final String REQUEST = "Banyan-Request";
 
+    /** Request: the URL-encoded absolute path of the file that the client writes, which has a name of the form {@code .banyan-HEX.part}. */
+    public static final String OUTPUT = "Banyan-Output";
+
+    /** Request: present if the client can read the node's cache directory. */
+    public static final String READS_CACHE = "Banyan-Reads-Cache";
+
+    /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.fetch.BlockChecksums}. */
+    public static final String CACHE_ENTRY = "Banyan-Cache-Entry";
+
     /** Where the content comes from: a {@link dev.banyan.overlay.FetchedContent.From}. */
     public static final String FROM = "Banyan-From";
     /** The length of the whole content, whichever part was requested. */

@@ -1,15 +1,23 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.BlockChecksums;
+import dev.banyan.overlay.fetch.FetchResult;
 import dev.banyan.overlay.fetch.NotSharedException;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.UploadReport;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -28,6 +36,11 @@ import org.apache.pekko.util.ByteString;
  * Streams downloads to the client. A stalled download is closed like any idle connection; the client then resumes it.
  */
 final class FetchRoutes extends AllDirectives {
+    /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
+    private static final long DIRECT_BYTES_MIN = 8 << 20;
+
+    private static final Pattern OUTPUT_FILE = Pattern.compile("(?s)/(.*/)?\\.banyan-[0-9a-f]+\\.part");
+
     private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final OpenStreams streams;
@@ -43,14 +56,32 @@ final class FetchRoutes extends AllDirectives {
 
     /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
     Route content(RequestBody.FetchRequest request) {
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> optionalHeaderValueByName(
-                FetchHeaders.REQUEST,
-                id -> completeWithFuture(waiting.join(
-                                id.orElse(""),
+        return streams.ifBelowLimit(() ->
+                withoutRequestTimeout(() -> extractRequest(http -> completeWithFuture(waiting.join(
+                                http.getHeader(FetchHeaders.REQUEST)
+                                        .map(HttpHeader::value)
+                                        .orElse(""),
                                 request,
-                                () -> backend.fetch(request.uri(), request.options()),
-                                content -> afterFirstBytes(content, request.position()))
+                                () -> backend.fetch(
+                                        request.uri(),
+                                        request.options(),
+                                        http.getHeader(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile)),
+                                content -> afterFirstBytes(
+                                        content,
+                                        request.position(),
+                                        http.getHeader(FetchHeaders.READS_CACHE).isPresent()))
                         .exceptionally(FetchRoutes::errorResponse)))));
+    }
+
+    /** The header is a hint, so a path that is invalid on this node does not fail the download. */
+    private static Optional<Path> outputFile(HttpHeader header) {
+        try {
+            return Optional.of(URLDecoder.decode(header.value(), StandardCharsets.UTF_8))
+                    .filter(OUTPUT_FILE.asMatchPredicate())
+                    .map(Path::of);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Responds once the transfer has started, which can take as long as a download by another member. */
@@ -96,18 +127,29 @@ final class FetchRoutes extends AllDirectives {
         return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
-    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position) {
+    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position, boolean readsCache) {
         if (position > content.bytes()) {
             throw new BadRequestException(
                     "'position' is " + position + ", but the content has only " + content.bytes() + " bytes");
         }
-        return content.content(position)
-                .prefixAndTail(1)
+        long length = content.bytes() - position;
+        if (readsCache && length >= DIRECT_BYTES_MIN && content instanceof FetchResult result) {
+            Optional<String> entry = result.cacheEntry();
+            if (entry.isPresent()) {
+                return afterFirstPart(content, BlockChecksums.lengthFor(length), result.checksums(position))
+                        .thenApply(response ->
+                                response.addHeader(RawHeader.create(FetchHeaders.CACHE_ENTRY, entry.get())));
+            }
+        }
+        return afterFirstPart(content, length, content.content(position));
+    }
+
+    private CompletionStage<HttpResponse> afterFirstPart(
+            FetchedContent content, long length, Source<ByteString, NotUsed> body) {
+        return body.prefixAndTail(1)
                 .runWith(Sink.head(), system)
-                .thenApply(parts -> response(
-                        content,
-                        content.bytes() - position,
-                        Source.from(parts.first()).concat(parts.second())));
+                .thenApply(parts ->
+                        response(content, length, Source.from(parts.first()).concat(parts.second())));
     }
 
     private HttpResponse response(FetchedContent content, long length, Source<ByteString, ?> bytes) {

@@ -26,15 +26,16 @@ public final class DownloadClient {
      * Downloads content through the node. Returns the response whatever its status; the caller closes the body.
      *
      * @param position the offset of the first byte
-     * @param requestId the same for all attempts of one command, so that the node continues the same request
+     * @param headers the request headers of {@link FetchHeaders}
      */
-    public StreamedResponse fetch(URI uri, FetchOptions options, long position, String requestId) throws IOException {
+    public StreamedResponse fetch(URI uri, FetchOptions options, long position, Map<String, String> headers)
+            throws IOException {
         Map<String, Object> request = request(uri, options);
         if (options.onlyFromGroup()) {
             request.put("onlyFromGroup", true);
         }
         request.put("position", position);
-        return connection.postStreaming("/v1/fetch", request, Duration.ZERO, Map.of(FetchHeaders.REQUEST, requestId));
+        return connection.postStreaming("/v1/fetch", request, Duration.ZERO, headers);
     }
 
     /** Returns the error to show for a failed response of {@link #fetch}. */

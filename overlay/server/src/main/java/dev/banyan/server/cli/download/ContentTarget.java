@@ -82,6 +82,11 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
+    /** Returns the temporary file; empty for a pipe or a device. */
+    Optional<Path> temporaryFile() {
+        return Optional.ofNullable(part);
+    }
+
     /** Returns the number of bytes written. */
     long bytes() {
         return bytes;

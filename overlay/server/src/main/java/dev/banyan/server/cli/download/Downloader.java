@@ -10,6 +10,7 @@ import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class Downloader implements AutoCloseable {
 
     private final Set<String> reportedReasons = new HashSet<>();
     private @Nullable AdminClient client;
+    private Optional<Path> cache = Optional.empty();
     /** Why there is no client; null until the first download has looked for the node. */
     private @Nullable String noNode;
     /** Created only if the command downloads from the origin itself. */
@@ -67,7 +69,7 @@ final class Downloader implements AutoCloseable {
         };
         String from;
         try {
-            ContentSource first = firstSource(uri, options);
+            ContentSource first = firstSource(uri, options, target);
             if (first instanceof NodeSource) {
                 throughNode.add(target);
             }
@@ -80,17 +82,21 @@ final class Downloader implements AutoCloseable {
         return from;
     }
 
-    private synchronized ContentSource firstSource(URI uri, FetchOptions options) {
+    private synchronized ContentSource firstSource(URI uri, FetchOptions options, ContentTarget target) {
         if (noNode == null) {
             try {
                 AdminClient found = node.client();
+                cache = Optional.of(node.cacheDirectory());
                 client = found.isReachable() ? found : null;
                 noNode = "no node responds at " + found.address();
             } catch (ConfigException | CommandFailedException e) {
                 noNode = "no node was found: " + e.getMessage();
             }
         }
-        return client == null ? direct(uri, options, noNode) : new NodeSource(console, client, uri, options, netrc);
+        return client == null
+                ? direct(uri, options, noNode)
+                : new NodeSource(
+                        console, client, uri, options, netrc, new NodeSource.LocalFiles(cache, target.temporaryFile()));
     }
 
     private synchronized ContentSource direct(URI uri, FetchOptions options, String reason) {

@@ -10,8 +10,13 @@ import dev.banyan.server.cli.client.StreamedResponse;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -19,15 +24,31 @@ import java.util.UUID;
 final class NodeSource implements ContentSource {
     private record ErrorBody(String error) {}
 
+    /**
+     * The files that the command and the node may both be able to read.
+     *
+     * @param cache the node's cache directory
+     * @param output the file that the command writes
+     */
+    record LocalFiles(Optional<Path> cache, Optional<Path> output) {}
+
+    /** Longer headers may exceed the node's limit. */
+    private static final int OUTPUT_CHARS_MAX = 2048;
+
     private final Console console;
     private final AdminClient client;
     private final URI uri;
     private final FetchOptions options;
     private final Netrc netrc;
     private final String requestId = UUID.randomUUID().toString();
+    private final LocalFiles files;
     private boolean bypassReported;
 
-    NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc) {
+    /** Only one response uses the cache directly, so that a retry does not repeat its failure. */
+    private boolean hasReadCache;
+
+    NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc, LocalFiles files) {
+        this.files = files;
         this.console = console;
         this.client = client;
         this.uri = uri;
@@ -42,7 +63,7 @@ final class NodeSource implements ContentSource {
     /** @throws NotSharedException if the command must download it from the origin itself */
     @Override
     public Opened open(long position) throws IOException {
-        StreamedResponse response = client.downloads().fetch(uri, options, position, requestId);
+        StreamedResponse response = client.downloads().fetch(uri, options, position, requestHeaders());
         if (response.status() != HttpURLConnection.HTTP_OK) {
             throw failure(response, position);
         }
@@ -51,11 +72,31 @@ final class NodeSource implements ContentSource {
             bypassReported = true;
             console.note("banyan: this download is not shared with other members: " + bypass.get());
         }
+        long bytes = Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1"));
+        Optional<String> entry = header(response, FetchHeaders.CACHE_ENTRY);
+        hasReadCache |= entry.isPresent();
         return new Opened(
-                response.body(),
-                Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1")),
+                entry.isPresent()
+                        ? CacheReader.open(files.cache().orElseThrow(), entry.get(), position, bytes, response.body())
+                        : response.body(),
+                bytes,
                 header(response, FetchHeaders.FROM).orElse("UNDECIDED"),
                 header(response, FetchHeaders.VERSION).orElse(""));
+    }
+
+    private Map<String, String> requestHeaders() {
+        Map<String, String> headers = new HashMap<>();
+        headers.put(FetchHeaders.REQUEST, requestId);
+        files.output()
+                .map(path -> URLEncoder.encode(path.toString(), StandardCharsets.UTF_8))
+                .filter(text -> text.length() <= OUTPUT_CHARS_MAX)
+                .ifPresent(text -> headers.put(FetchHeaders.OUTPUT, text));
+        if (!hasReadCache
+                && files.output().isPresent()
+                && files.cache().filter(Files::isReadable).isPresent()) {
+            headers.put(FetchHeaders.READS_CACHE, "true");
+        }
+        return headers;
     }
 
     private IOException failure(StreamedResponse response, long position) throws IOException {

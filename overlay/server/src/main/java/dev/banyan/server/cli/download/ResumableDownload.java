@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.overlay.fetch.BlockChecksums;
 import dev.banyan.overlay.fetch.NotSharedException;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.Retries;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. One thread. */
 final class ResumableDownload {
-    private static final int PART_BYTES = 64 * 1024;
+    private static final int PART_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
     /** A node closes connections that are idle for longer than this, also while it waits for the origin. */
     private static final Duration NODE_IDLE_MIN = Duration.ofSeconds(2);

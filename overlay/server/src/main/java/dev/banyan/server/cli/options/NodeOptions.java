@@ -91,6 +91,14 @@ public final class NodeOptions {
         return settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));
     }
 
+    /** Returns the cache directory of a node that has a state directory, without validating other settings. */
+    public Path cacheDirectory() {
+        Section banyan = Section.at(
+                overrides.isEmpty() ? NodeConfig.glance(config) : settings().config(), "banyan");
+        return OriginSettings.directory(banyan.section("origin"), banyan.optionalPath("state-directory"))
+                .orElseThrow();
+    }
+
     /** As {@link #originSettings}; without a configuration file, the defaults. */
     public OriginSettings originSettingsOrDefaults() {
         return Files.isReadable(config) ? originSettings() : OriginSettings.defaults();

@@ -250,7 +250,7 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         calls.add("fetch " + uri + " " + options);
         return CompletableFuture.failedStage(new OverlayException("nothing is fetched here"));
     }

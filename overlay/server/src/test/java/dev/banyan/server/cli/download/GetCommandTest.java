@@ -2,7 +2,9 @@ package dev.banyan.server.cli.download;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.WebServer;
@@ -13,12 +15,16 @@ import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -326,5 +332,40 @@ class GetCommandTest {
         assertThat(get(config(), url() + "?other", "-o", directory.resolve("x").toString(), "--no-origin"))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(console.err()).contains("no member has it");
+    }
+
+    @Test
+    void aLargeFileIsIndependentOfTheCacheAndSurvivesItsDamage() throws IOException {
+        byte[] large = new byte[(9 << 20) + 1];
+        new Random(8).nextBytes(large);
+        String url = server.file("/weights", large, "\"1\"").uri("/weights").toString();
+        Path file = directory.resolve("weights");
+        Runnable download = () -> {
+            assertThat(get(config(), url, "-o", file.toString()))
+                    .as(console.err())
+                    .isEqualTo(ExitCode.OK);
+            assertThat(file).hasDigest("SHA-256", Sha256.create().digest(large));
+        };
+        download.run();
+        Files.writeString(file, "modified", StandardOpenOption.WRITE);
+        download.run();
+        assertThat(server.requests())
+                .filteredOn(line -> line.endsWith("/weights"))
+                .containsOnlyOnce("GET /weights")
+                .hasSize(5);
+
+        ContentCache cache = new ContentCache(directory.resolve("a/content"), 0);
+        Path entry = await().atMost(SOON)
+                .until(
+                        () -> cache.items().stream()
+                                .filter(item -> item.whole() && item.name().equals("weights"))
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .path();
+        try (FileChannel damaged = FileChannel.open(entry, StandardOpenOption.WRITE)) {
+            damaged.write(ByteBuffer.allocate(100), large.length - 200);
+        }
+        download.run();
     }
 }

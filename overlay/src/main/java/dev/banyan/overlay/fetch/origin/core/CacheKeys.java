@@ -1,6 +1,7 @@
 package dev.banyan.overlay.fetch.origin.core;
 
 import dev.banyan.overlay.digest.Sha256;
+import java.util.regex.Pattern;
 
 /**
  * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so queries and
@@ -12,7 +13,22 @@ public final class CacheKeys {
     /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */
     private static final int CHARS_MAX = 400;
 
+    /** The prefix of the keys of content whose origin does not state its length. */
+    public static final String UNSIZED = "unsized ";
+
+    private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
+
     private CacheKeys() {}
+
+    /** Returns the key of a byte range of the content with this key. */
+    public static String ofSegment(String whole, long offset, int bytes) {
+        return whole + " segment " + offset + "+" + bytes;
+    }
+
+    /** Returns whether the key has the form of {@link #ofSegment}. */
+    public static boolean isSegment(String key) {
+        return SEGMENT.matcher(key).find();
+    }
 
     static String of(Representation.ByValidator identity, long length) {
         return bounded(identity.address() + " " + length + " "

@@ -20,16 +20,23 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     /** Members receive the content in order, so ranges that are buffered delay them. This limits the delay to 1/16 of the download. */
     private static final int RANGES_PER_CONNECTION_MIN = 16;
 
+    /** Each segment allocates its own buffers, so each of them should serve several ranges. */
+    private static final int SEGMENT_RANGES_PER_CONNECTION = 4;
+
+    private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;
+
     /** Any other header may carry a token. */
     private static final List<String> PUBLIC_HEADERS =
             List.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
 
     /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
     public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
-        return connections > 1
-                && remainingBytes >= thresholdBytes
-                && content.identity().isPresent()
-                && (withCredentials || !mayExpire(request));
+        return remainingBytes >= thresholdBytes && content.identity().isPresent() && allowsSeries(request);
+    }
+
+    /** Returns whether a download may depend on further requests after it has started. */
+    public boolean allowsSeries(OriginRequest request) {
+        return connections > 1 && (withCredentials || !mayExpire(request));
     }
 
     /** Origins check credentials when a request starts. One long response outlives a token, but a series of requests does not. */
@@ -43,5 +50,10 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     /** Returns the size of a range, from 1 to {@link #RANGE_BYTES_MAX}. */
     public int rangeBytes(long remainingBytes) {
         return (int) Math.max(1, Math.min(RANGE_BYTES_MAX, remainingBytes / connections / RANGES_PER_CONNECTION_MIN));
+    }
+
+    /** Returns the maximum size of a range within a segment. */
+    public int segmentRangeBytes(int segmentBytes) {
+        return Math.max(SEGMENT_RANGE_BYTES_MIN, segmentBytes / connections / SEGMENT_RANGES_PER_CONNECTION);
     }
 }

@@ -12,6 +12,9 @@ import java.util.OptionalLong;
  *     empty
  */
 public record Representation(OptionalLong length, Optional<Identity> identity, Optional<String> restriction) {
+    /** The restriction of content that has no other one. */
+    static final String UNKNOWN_LENGTH = "the origin does not state its length";
+
     /** Identifies bytes, together with their length. */
     public sealed interface Identity {}
 
@@ -46,6 +49,14 @@ public record Representation(OptionalLong length, Optional<Identity> identity, O
     /** The name of the content in caches and between members; empty if it must not be shared. */
     public Optional<String> cacheKey() {
         return restriction.isPresent() ? Optional.empty() : version();
+    }
+
+    /** The cache key of content that lacks only a length, and can be shared once it is complete; otherwise empty. */
+    public Optional<String> unsizedKey() {
+        return restriction
+                .filter(UNKNOWN_LENGTH::equals)
+                .flatMap(reason -> version())
+                .map(CacheKeys.UNSIZED::concat);
     }
 
     /** Whether the other provably has the same bytes, so that their parts may be combined (RFC 9110, 15.3.7.3). */

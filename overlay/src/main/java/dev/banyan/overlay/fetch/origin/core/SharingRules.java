@@ -27,7 +27,7 @@ public record SharingRules(SignatureParameters signatures) {
     public Representation describe(OriginRequest request, ResponseHead response) {
         OptionalLong length = request.isConditional() ? response.contentLength() : response.totalLength();
         Optional<String> unknownLength =
-                length.isPresent() ? Optional.empty() : Optional.of("the origin does not state its length");
+                length.isPresent() ? Optional.empty() : Optional.of(unknownLength(request, response));
         if (request.isConditional()) {
             return unidentified(length, "the request has a Range header or a precondition");
         }
@@ -37,7 +37,7 @@ public record SharingRules(SignatureParameters signatures) {
                     ? Optional.empty()
                     : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
             return new Representation(
-                    length, request.digest().map(Representation.ByDigest::new), unknownLength.or(() -> encoded));
+                    length, request.digest().map(Representation.ByDigest::new), encoded.or(() -> unknownLength));
         }
         if (response.elements("Vary").contains("*")) {
             return unidentified(length, "the origin marks it 'Vary: *'");
@@ -62,9 +62,16 @@ public record SharingRules(SignatureParameters signatures) {
                 length,
                 Optional.of(new Representation.ByValidator(
                         address(request.url()), validator.get(), hash(request, selectors))),
-                unknownLength
-                        .or(() -> forbidden)
-                        .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword)));
+                forbidden
+                        .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword))
+                        .or(() -> unknownLength));
+    }
+
+    /** A body that ends with its connection cannot be told from a truncated one, except by a digest. */
+    private static String unknownLength(OriginRequest request, ResponseHead response) {
+        boolean hasEnd = request.digest().isPresent()
+                || response.elements("Transfer-Encoding").contains("chunked");
+        return Representation.UNKNOWN_LENGTH + (hasEnd ? "" : " or mark its end");
     }
 
     private static String hash(OriginRequest request, TreeMap<String, String> selectors) {

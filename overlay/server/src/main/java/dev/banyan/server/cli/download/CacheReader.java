@@ -1,0 +1,115 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.fetch.BlockChecksums;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Iterator;
+
+/**
+ * Reads content from the node's cache file instead of its socket. The node verifies each block and sends its checksum; a block is returned
+ * only if it matches. Not thread-safe.
+ */
+final class CacheReader extends InputStream {
+    private final FileChannel file;
+    private final DataInputStream checksums;
+    private final long bytes;
+    private long position;
+
+    private CacheReader(FileChannel file, InputStream checksums, long position, long bytes) {
+        this.file = file;
+        this.checksums = new DataInputStream(checksums);
+        this.position = position;
+        this.bytes = bytes;
+    }
+
+    /**
+     * Opens a cache entry, which may still be growing.
+     *
+     * @param bytes the length of the whole content
+     * @param checksums {@link BlockChecksums} from the position on; closed with the result, or on failure
+     */
+    static InputStream open(Path directory, String entry, long position, long bytes, InputStream checksums)
+            throws IOException {
+        try {
+            // The buffer ensures that every read has room for a block. Reads of that size bypass it.
+            return new BufferedInputStream(
+                    new CacheReader(openEntry(directory, entry), checksums, position, bytes),
+                    BlockChecksums.BLOCK_BYTES);
+        } catch (IOException e) {
+            checksums.close();
+            throw e;
+        }
+    }
+
+    private static FileChannel openEntry(Path directory, String entry) throws IOException {
+        if (!entry.matches("[0-9a-f]{64}")) {
+            throw new IOException("the node named an invalid cache entry");
+        }
+        Path complete = directory.resolve(entry);
+        if (Files.notExists(complete)) {
+            try (DirectoryStream<Path> parts = Files.newDirectoryStream(directory, "." + entry + ".*.part")) {
+                Iterator<Path> found = parts.iterator();
+                if (found.hasNext()) {
+                    return openFile(found.next());
+                }
+            } catch (NoSuchFileException | DirectoryIteratorException e) {
+                // The download has completed meanwhile.
+            }
+        }
+        return openFile(complete);
+    }
+
+    /** The command may have more privileges than the owner of the cache, so it does not follow links. */
+    private static FileChannel openFile(Path path) throws IOException {
+        if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new NoSuchFileException(path.toString());
+        }
+        return FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public int read() {
+        throw new UnsupportedOperationException("only whole blocks can be verified");
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int room) throws IOException {
+        if (position == bytes) {
+            return -1;
+        }
+        int expected = checksums.readInt();
+        int length = (int) Math.min(BlockChecksums.BLOCK_BYTES, bytes - position);
+        ByteBuffer block = ByteBuffer.wrap(into, offset, length);
+        while (block.hasRemaining()) {
+            if (file.read(block, position + block.position() - offset) < 0) {
+                // The node does not write zeros, so a growing file can end before its verified part does.
+                Arrays.fill(into, block.position(), block.limit(), (byte) 0);
+                break;
+            }
+        }
+        if (BlockChecksums.of(into, offset, length) != expected) {
+            throw new IOException("the cache file differs from the verified content at offset " + position);
+        }
+        position += length;
+        return length;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (file) {
+            checksums.close();
+        }
+    }
+}

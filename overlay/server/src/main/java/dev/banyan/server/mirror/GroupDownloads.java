@@ -1,0 +1,32 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.FetchRequests;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import java.net.URI;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The mirrors' access to the group's cache. Thread-safe; the methods do not block. */
+interface GroupDownloads {
+    /** Returns content after its origin has authorized the request; see {@link dev.banyan.overlay.Group#fetch}. */
+    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
+
+    /** Returns content without a check at its origin. */
+    CompletionStage<FetchedContent> fetchAuthorized(OriginContent content);
+
+    static GroupDownloads of(Supplier<FetchRequests> requests) {
+        return new GroupDownloads() {
+            @Override
+            public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+                return requests.get().fetch(uri, options);
+            }
+
+            @Override
+            public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+                return requests.get().fetchAuthorized(content);
+            }
+        };
+    }
+}

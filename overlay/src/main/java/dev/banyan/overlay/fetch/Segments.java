@@ -1,0 +1,44 @@
+package dev.banyan.overlay.fetch;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.cache.OutputFiles;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Content that does not fit into the cache, as a series of byte ranges that are each shared like a file.
+ *
+ * @param whole as its strong validator identifies it
+ * @param options of the client's request
+ * @param output opens the client's output file, if there is one that the node can read
+ */
+record Segments(
+        OriginContent whole,
+        FetchOptions options,
+        int segmentBytes,
+        FetchRequests requests,
+        Supplier<Optional<OutputFiles.Output>> output) {
+    /** The number of segments that a reader has requested at a time. Those after the first hide the time that a transfer takes to start. */
+    static final int WINDOW = 3;
+
+    /** Returns the segment that starts at a multiple of the segment size. */
+    OriginContent at(long offset, Duration delay) {
+        return whole.part(new OriginContent.Segment(
+                offset, (int) Math.min(segmentBytes, whole.bytes() - offset), options.digest(), delay));
+    }
+
+    /** Finds a segment in the cache, or requests it from the group. Blocking. */
+    SharedCopy join(OriginContent segment) throws SharedCopy.Failure {
+        return requests.share(segment, options, null);
+    }
+
+    /** Evicts the segment that is half a cache before this one, so that one file does not displace all other entries. Blocking. */
+    void evictBehind(long offset) {
+        long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
+        if (old >= 0) {
+            requests.evict(at(old, Duration.ZERO).cacheKey().orElseThrow());
+        }
+    }
+}
