@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             DistributeBenchCommand.class,
             ReceiveBenchCommand.class,
+            FetchBenchCommand.class,
             RelayBenchCommand.class,
             FanoutBenchCommand.class,
             NodeBenchCommand.class,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Wire;
+import dev.banyan.overlay.digest.Sha256;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A plain copy on a host of its own: takes one connection, writes what comes to a file and passes it on as it comes; digests it, if told to.
  *
- * <p>Orders: {@code listen(address, path, bytes, digest)}, {@code next(address, port)}, {@code send(path, targets)}, {@code received}, which
+ * <p>Orders: {@code listen(address, path, bytes, digest)}, {@code next(address, port)}, {@code send(path, targets, digest)}, {@code received}, which
  * waits and says when all had come.
  */
 public final class CopyPart implements Part {
@@ -55,7 +56,13 @@ public final class CopyPart implements Part {
                 for (JsonNode target : details.path("targets")) {
                     InetSocketAddress address = new InetSocketAddress(
                             target.path("address").asText(), target.path("port").asInt());
-                    Loopback.daemon("to-" + address, () -> send(path, address));
+                    Loopback.daemon("to-" + address, () -> {
+                        if (details.path("digest").asBoolean()) {
+                            sendHashing(path, address);
+                        } else {
+                            send(path, address);
+                        }
+                    });
                 }
                 return Wire.object().put("atNanos", begin);
             }
@@ -128,6 +135,19 @@ public final class CopyPart implements Part {
                 at += file.transferTo(at, file.size() - at, to);
             }
         }
+    }
+
+    private static void sendHashing(Path path, InetSocketAddress address) throws IOException {
+        MessageDigest digest = Sha256.create();
+        ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+        try (FileChannel file = FileChannel.open(path);
+                SocketChannel to = SocketChannel.open(address)) {
+            while (file.read(buffer.clear()) >= 0) {
+                digest.update(buffer.flip().duplicate());
+                write(buffer, to);
+            }
+        }
+        LOG.info("sent {}, SHA-256 {}", path, HEX.formatHex(digest.digest()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.banyan.bench.live;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +20,16 @@ public final class Shell {
      * @throws BenchException with what it printed, if it cannot be run or fails
      */
     public static String run(String... command) {
+        return run(Duration.ofSeconds(SECONDS_MAX), command);
+    }
+
+    /** Like {@link #run(String...)}, with another time limit. */
+    public static String run(Duration limit, String... command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS).execute(process::destroyForcibly);
+            CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
+                    .execute(process::destroyForcibly);
             process.getOutputStream().close();
             String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             int status = process.waitFor();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A node that {@code banyan node} runs, with the settings it has by itself. */
-final class CommandMember extends MemberProcess {
+public final class CommandMember extends MemberProcess {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration ANSWER_TIME = Duration.ofSeconds(30);
     private static final int OK = 200;
@@ -39,16 +39,18 @@ final class CommandMember extends MemberProcess {
         return start(name, "role = edge, edge-seeds = [\"" + seed + "\"]", installation, directory);
     }
 
-    private static CommandMember start(String name, String seeds, Installation installation, Path directory)
+    /** Starts a node with additional settings, which are relative to {@code banyan}. */
+    public static CommandMember start(String name, String settings, Installation installation, Path directory)
             throws IOException {
-        Path config = Files.writeString(config(directory, name), """
+        Path config =
+                Files.writeString(config(directory, name), """
                 banyan {
                   name = "%s"
                   %s
                   state-directory = "%s"
                   admin.port = 0
                 }
-                """.formatted(name, seeds, directory.resolve(name)));
+                """.formatted(name, settings, directory.resolve(name)));
         return new CommandMember(name, installation.banyan("node", "--config", config.toString()), directory);
     }
 
@@ -92,6 +94,16 @@ final class CommandMember extends MemberProcess {
 
     private String told(String file) throws IOException {
         return Files.readString(state.resolve(file)).strip();
+    }
+
+    /** Returns the node's configuration file. */
+    public Path configFile() {
+        return config;
+    }
+
+    /** Returns the number of members in the tree, as this node reports it. */
+    public int treeSize() throws IOException {
+        return new ObjectMapper().readTree(get("/v1/tree").body()).path("nodes").size();
     }
 
     /** Asks it how it stands, as an operator does. */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A process that becomes a member. It ends with this one. */
-abstract class MemberProcess implements AutoCloseable {
+public abstract class MemberProcess implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
     private static final Duration JOIN_TIME = Duration.ofMinutes(2);
     private static final Duration END_TIME = Duration.ofSeconds(10);
@@ -46,10 +46,10 @@ abstract class MemberProcess implements AutoCloseable {
      * @param cpuSeconds processor time by then; no number where the system does not tell
      * @param address where others find it
      */
-    record Start(double seconds, double cpuSeconds, String address) {}
+    public record Start(double seconds, double cpuSeconds, String address) {}
 
-    /** @throws BenchException if it ends, or is no member in time */
-    Start awaitMember() throws IOException {
+    /** Waits until it has joined. Throws a {@link BenchException} if it exits or does not join in time. */
+    public Start awaitMember() throws IOException {
         while (process.isAlive() && System.nanoTime() - startedNanos < JOIN_TIME.toNanos()) {
             Optional<String> address = memberAddress();
             if (address.isPresent()) {
@@ -76,7 +76,7 @@ abstract class MemberProcess implements AutoCloseable {
         return log;
     }
 
-    final long pid() {
+    public final long pid() {
         return process.pid();
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** A certificate that names several nodes of a benchmark and that they trust, made by the JDK's keytool. */
-final class SharedCertificate {
+public final class SharedCertificate {
     private static final String PASSWORD = "of-a-benchmark";
     private static final String ALIAS = "node";
     private static final int PEM_LINE_CHARS = 64;
@@ -27,7 +27,7 @@ final class SharedCertificate {
      * @return the settings that make a node use it
      * @throws BenchException if it cannot be made
      */
-    static Map<String, Object> make(Path directory, List<String> nodes) {
+    public static Map<String, Object> make(Path directory, List<String> nodes) {
         Path store = directory.resolve("nodes.p12");
         Path certificate = directory.resolve("nodes.pem");
         Path key = directory.resolve("nodes.key");

@@ -530,6 +530,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of("bench.live.node", "overlay", "server.cli", "bench.live"),
                 Part.of("bench.live.repair", "overlay", "bench.live", "bench.live.member"),
+                Part.of("bench.live.fetch", "bench.distribute", "bench.live", "bench.live.node", "bench.live.relay"),
                 Part.of("bench.live.overload", "overlay", "bench.live", "bench.live.member"));
     }
 

@@ -1,0 +1,61 @@
+package dev.banyan.bench.live.fetch;
+
+import dev.banyan.bench.live.Loopback;
+import dev.banyan.bench.live.Pause;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+
+/** A TCP proxy on loopback that adds a round-trip time to each request. Bandwidth and connection setup are not affected. */
+final class DelayingProxy implements AutoCloseable {
+    private static final int BUFFER_BYTES = 128 * 1024;
+
+    private final ServerSocketChannel listening = Loopback.listen();
+
+    DelayingProxy(int targetPort, Duration roundTrip) throws IOException {
+        Loopback.daemon(
+                "proxy",
+                () -> untilClosed(() -> {
+                    while (listening.isOpen()) {
+                        SocketChannel client = listening.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
+                        SocketChannel server = Loopback.connect(targetPort);
+                        Loopback.daemon("requests", () -> untilClosed(() -> copy(client, server, roundTrip)));
+                        Loopback.daemon("responses", () -> untilClosed(() -> copy(server, client, Duration.ZERO)));
+                    }
+                }));
+    }
+
+    int port() throws IOException {
+        return Loopback.port(listening);
+    }
+
+    private static void untilClosed(Loopback.Work work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            // Either side may close at any time. A failed pull fails the benchmark.
+        }
+    }
+
+    private static void copy(SocketChannel from, SocketChannel to, Duration delay) throws IOException {
+        try (from;
+                to) {
+            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+            while (from.read(buffer.clear()) >= 0) {
+                Pause.of(delay);
+                buffer.flip();
+                while (buffer.hasRemaining()) {
+                    to.write(buffer);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listening.close();
+    }
+}

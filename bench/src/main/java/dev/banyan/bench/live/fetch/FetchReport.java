@@ -1,0 +1,15 @@
+package dev.banyan.bench.live.fetch;
+
+import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.Summary;
+import java.util.List;
+
+/** The results of {@code bench fetch}. */
+public record FetchReport(List<Row> results, long fileBytes, int layers, Machine machine) {
+    /**
+     * One comparison. Lower values are better.
+     *
+     * @param ratio Banyan's value divided by the baseline's in the same round
+     */
+    public record Row(String name, String baselineName, Summary banyan, Summary baseline, Summary ratio) {}
+}

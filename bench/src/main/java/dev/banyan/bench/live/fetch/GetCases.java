@@ -1,0 +1,136 @@
+package dev.banyan.bench.live.fetch;
+
+import dev.banyan.bench.live.Loopback;
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.node.CommandMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Measures {@code banyan get} against nginx, which serves one file under every path. */
+final class GetCases {
+    private static final long CONNECTION_BYTES_PER_SECOND = 20_000_000;
+    private static final int SHARING_NODES = 4;
+
+    private final Testbed testbed;
+    private final Rounds rounds;
+    private final long bytes;
+    private final Path file;
+    private final Path output;
+    private final int port = Loopback.freePort();
+
+    GetCases(Testbed testbed, Rounds rounds, long bytes) {
+        this.testbed = testbed;
+        this.rounds = rounds;
+        this.bytes = bytes;
+        this.file = testbed.randomFile(bytes);
+        this.output = testbed.path("output");
+    }
+
+    /** One node, first from the origin and then from its cache. */
+    void unlimited() throws IOException {
+        startOrigin(0);
+        CommandMember node = node(0);
+        rounds.run("get", round -> {
+            double start = testbed.time(node, "status");
+            double curl = verified(Rounds.time(
+                    "sh",
+                    "-c",
+                    "curl -fs --noproxy '*' \"$0\" | tee \"$1\" | openssl dgst -sha256",
+                    url("curl"),
+                    output));
+            double cold = verified(testbed.time(node, "get", url("file-" + round), "-o", output));
+            double copy =
+                    verified(Rounds.time("sh", "-c", "cp \"$0\" \"$1\" && openssl dgst -sha256 \"$1\"", file, output));
+            double cached = verified(testbed.time(node, "get", url("file-" + round), "-o", output));
+            rounds.record("get (s)", cold, "curl | tee | openssl", curl);
+            rounds.record("get minus command start (s)", cold - start, "curl | tee | openssl", curl);
+            rounds.record("get from the cache (s)", cached, "cp; openssl", copy);
+        });
+    }
+
+    /** An origin that limits each connection: one node against curl, then several nodes together. */
+    void limited() throws IOException {
+        startOrigin(CONNECTION_BYTES_PER_SECOND);
+        List<CommandMember> nodes = new ArrayList<>();
+        for (int index = 0; index < SHARING_NODES; index++) {
+            nodes.add(node(index));
+        }
+        rounds.run("ranges", round -> {
+            double get = verified(testbed.time(nodes.get(0), "get", url("file-" + round), "-o", output));
+            if (round > 0) {
+                rounds.record(
+                        "get, 20 MB/s per connection (s)",
+                        get,
+                        "curl",
+                        verified(Rounds.time("curl", "-fs", "--noproxy", "*", "-o", output, url("curl"))));
+            }
+            getTogether(nodes, "shared-" + round);
+            rounds.record(
+                    "origin copies for " + SHARING_NODES + " nodes", copiesSent("shared-" + round), "one copy", 1);
+        });
+    }
+
+    private void getTogether(List<CommandMember> nodes, String name) throws IOException {
+        Map<Path, CompletableFuture<Double>> running = new LinkedHashMap<>();
+        for (CommandMember node : nodes) {
+            Path copy = testbed.path("output-" + node.pid());
+            running.put(
+                    copy,
+                    CompletableFuture.supplyAsync(
+                            () -> testbed.time(node, "get", url(name), "-o", copy),
+                            task -> Loopback.daemon("get", task::run)));
+        }
+        for (Map.Entry<Path, CompletableFuture<Double>> get : running.entrySet()) {
+            PartProcess.join(get.getValue(), "get", Duration.ofHours(1));
+            Rounds.verifyAndDelete(file, get.getKey());
+        }
+    }
+
+    private double copiesSent(String name) throws IOException {
+        String prefix = "/" + name + " ";
+        try (Stream<String> lines = Files.lines(testbed.path("access.log"))) {
+            return lines.filter(line -> line.startsWith(prefix))
+                            .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                            .sum()
+                    / bytes;
+        }
+    }
+
+    /** The cache holds one file, which bounds the memory that the benchmark needs. */
+    private CommandMember node(int index) throws IOException {
+        return testbed.node("node-" + index, "origin.limit = " + (bytes + bytes / 2));
+    }
+
+    private double verified(double seconds) throws IOException {
+        Rounds.verifyAndDelete(file, output);
+        return seconds;
+    }
+
+    private String url(String name) {
+        return "http://127.0.0.1:" + port + "/" + name;
+    }
+
+    private void startOrigin(long bytesPerSecond) throws IOException {
+        Path config = Files.writeString(testbed.path("nginx.conf"), """
+                daemon off; master_process off; pid nginx.pid; error_log stderr;
+                events {}
+                http {
+                  log_format sent '$request_uri $body_bytes_sent';
+                  access_log access.log sent;
+                  client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
+                  uwsgi_temp_path temp; scgi_temp_path temp;
+                  sendfile on;
+                  server { listen 127.0.0.1:%d; root .; limit_rate %d; try_files /file =404; }
+                }
+                """.formatted(port, bytesPerSecond));
+        testbed.server(port, "nginx", "-p", testbed.path("").toString(), "-c", config.toString());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.banyan.bench.live.fetch;
+
+import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.Summary;
+import dev.banyan.bench.live.Watcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Runs one warm-up and the measured rounds, and collects their values. Not thread-safe. */
+final class Rounds {
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(20);
+    private static final int DIGITS = 3;
+
+    /** One round; number 0 is the warm-up. */
+    @FunctionalInterface
+    interface Round {
+        void run(int number) throws IOException;
+    }
+
+    private record Sample(String baselineName, double banyan, double baseline) {}
+
+    private final Map<String, List<Sample>> samples = new LinkedHashMap<>();
+    private final int count;
+    private final Watcher watcher;
+    private int number;
+
+    Rounds(int count, Watcher watcher) {
+        this.count = count;
+        this.watcher = watcher;
+    }
+
+    void run(String name, Round round) throws IOException {
+        for (number = 0; number <= count; number++) {
+            watcher.doing(number, count + 1, name + (number == 0 ? ", warm-up" : ", round " + number));
+            round.run(number);
+        }
+    }
+
+    void record(String name, double banyan, String baselineName, double baseline) {
+        if (number > 0) {
+            samples.computeIfAbsent(name, absent -> new ArrayList<>()).add(new Sample(baselineName, banyan, baseline));
+        }
+    }
+
+    List<FetchReport.Row> rows() {
+        List<FetchReport.Row> rows = new ArrayList<>();
+        samples.forEach((name, values) -> rows.add(new FetchReport.Row(
+                name,
+                values.get(0).baselineName(),
+                summary(values, Sample::banyan),
+                summary(values, Sample::baseline),
+                summary(values, sample -> sample.banyan() / sample.baseline()))));
+        return rows;
+    }
+
+    private static Summary summary(List<Sample> values, Function<Sample, Double> value) {
+        return Summary.of(values.stream().map(value).toList()).rounded(DIGITS);
+    }
+
+    /** Runs a command, and returns its wall-clock time in seconds. */
+    static double time(Object... command) {
+        long startNanos = System.nanoTime();
+        Shell.run(COMMAND_TIMEOUT, Stream.of(command).map(String::valueOf).toArray(String[]::new));
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /** Fails unless the copy equals the original, and deletes the copy. */
+    static void verifyAndDelete(Path original, Path copy) throws IOException {
+        time("cmp", original, copy);
+        Files.delete(copy);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.bench.live.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.banyan.bench.live.Summary;
+import dev.banyan.bench.live.Watcher;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class FetchBenchTest implements Watcher {
+    @Override
+    public void doing(int done, int total, String what) {}
+
+    @Override
+    public void note(String line) {}
+
+    @Test
+    void ratiosPairTheValuesOfOneRoundAndOmitTheWarmUp() throws IOException {
+        Rounds rounds = new Rounds(3, this);
+        rounds.run("case", round -> rounds.record("case", round * round, "baseline", round));
+        assertThat(rounds.rows()).extracting(FetchReport.Row::ratio).containsExactly(new Summary(2, 1, 3, 3));
+    }
+
+    @Test
+    @Tag("long")
+    void measuresGetWithRealProcesses() {
+        assumeTrue(FetchBenchOptions.Case.GET.missingPrograms().isEmpty());
+        FetchReport report =
+                FetchBench.run(new FetchBenchOptions(List.of(FetchBenchOptions.Case.GET), 9 << 20, 1, 1), this);
+        assertThat(report.results())
+                .hasSize(3)
+                .allSatisfy(row -> assertThat(row.baseline().median()).isPositive());
+    }
+}
