@@ -351,11 +351,6 @@ public final class GroupMember implements Group {
         return surveys.why(member).map(Callbacks::handOver);
     }
 
-    /** See {@link dev.banyan.overlay.fetch.FetchRequests#cached}. */
-    public CompletionStage<FetchedContent> cached(String key) {
-        return Callbacks.handOver(fetches().requests().cached(key));
-    }
-
     /** Returns the download requests, for the servers of a standalone node. */
     public FetchRequests downloads() {
         return fetches().requests();
