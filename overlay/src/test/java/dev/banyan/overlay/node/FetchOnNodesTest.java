@@ -90,6 +90,8 @@ class FetchOnNodesTest {
                     assertThat(bytes.join().toArray()).as(member).isEqualTo(content));
             assertThat(server.sentBytes()).isEqualTo(content.length);
 
+            // A reader finishes before the file is synced and renamed into the cache.
+            await().until(() -> isNamed("b"));
             FetchedContent again = fetch(party, "b", server.uri("/model"));
             assertThat(again.from()).isEqualTo(FetchedContent.From.STORE);
             assertThat(read(nodes, "b", again).join().toArray()).isEqualTo(content);

@@ -28,6 +28,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -84,11 +85,22 @@ class JoinCommandTest {
         assertThat(cluster.directory("web").resolve("received/hello")).hasContent("hello");
         assertThat(cluster.settings("web").config().getBoolean("banyan.receive.require-signature"))
                 .isTrue();
+        // Running nodes replace their temporary files during the scan.
+        await().atMost(SOON)
+                .ignoreExceptionsMatching(
+                        e -> e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
+                .until(() -> {
+                    assertNoFileContains(JoinToken.parse(token).secret());
+                    return true;
+                });
+    }
+
+    private static void assertNoFileContains(String secret) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(Files::isRegularFile)
                             .filter(one -> !one.endsWith("lock") && !one.endsWith("lock.jvm")))
                     .allSatisfy(one -> assertThat(Files.readString(one, StandardCharsets.ISO_8859_1))
-                            .doesNotContain(JoinToken.parse(token).secret()));
+                            .doesNotContain(secret));
         }
     }
 
