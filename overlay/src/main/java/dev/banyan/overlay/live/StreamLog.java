@@ -28,7 +28,7 @@ final class StreamLog {
      */
     private static final int RETAINED_BYTES_MIN = 16_384;
 
-    /** Up to this size, a new array costs less than the pool, whose code is slow until it has been compiled. */
+    /** Up to this size, a plain array costs less than the pool, whose code is slow until it has been compiled. */
     private static final int UNPOOLED_BYTES_MAX = 16_384;
 
     /** Consecutive bytes in one buffer. */
@@ -77,6 +77,9 @@ final class StreamLog {
     private @Nullable Segment scanned;
 
     private int slabBytes = SLAB_BYTES_MIN;
+
+    /** The buffer of the latest small copy. This log holds a reference, so a count of 1 means that its reader has released it. */
+    private @Nullable ByteBuf reusable;
 
     StreamLog(ByteBufAllocator allocator, long begin) {
         this.allocator = allocator;
@@ -221,15 +224,25 @@ final class StreamLog {
     ByteBuf copy(long from, int bytes) {
         requireHeld(from, bytes);
         ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
-                ? Unpooled.wrappedBuffer(new byte[bytes]).clear()
+                ? smallBuffer(bytes)
                 : BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
-        for (int i = find(from); copy.isWritable(); i++) {
+        for (int i = find(from); copy.readableBytes() < bytes; i++) {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
-            int part = Math.min(copy.writableBytes(), segment.length - skip);
+            int part = Math.min(bytes - copy.readableBytes(), segment.length - skip);
             copy.writeBytes(segment.bytes, segment.begin + skip, part);
         }
         return copy;
+    }
+
+    private ByteBuf smallBuffer(int bytes) {
+        ByteBuf buffer = reusable;
+        if (buffer == null || buffer.refCnt() > 1 || buffer.capacity() < bytes) {
+            // The previous one is not pooled, so the garbage collector frees it.
+            buffer = Unpooled.wrappedBuffer(new byte[bytes]);
+            reusable = buffer;
+        }
+        return buffer.clear().retain();
     }
 
     /** The number in the four bytes from there. */

@@ -172,4 +172,19 @@ class StreamLogTest {
         assertThat(scan.last()).isEqualTo(StreamPosition.START);
         log.discard();
     }
+
+    @Test
+    void aSmallCopyIsReusedOnlyAfterItsRelease() {
+        StreamLog log = new StreamLog(ALLOCATOR, 0);
+        log.append(buffer(new byte[] {1, 2, 3, 4, 5}, 0, 5));
+
+        ByteBuf held = log.copy(0, 2);
+        ByteBuf released = log.copy(2, 2);
+        released.release();
+        ByteBuf next = log.copy(4, 1);
+
+        assertThat(next).isSameAs(released);
+        assertThat(bytes(List.of(held, next))).containsExactly(1, 2, 5);
+        log.discard();
+    }
 }
