@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /** The directory that receives the files of a list. */
@@ -44,7 +43,7 @@ record OutputDirectory(Path root) {
         MessageDigest found = Sha256.create();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), found)) {
             long bytes = in.transferTo(OutputStream.nullOutputStream());
-            boolean matches = digest.equals("sha256:" + HexFormat.of().formatHex(found.digest()));
+            boolean matches = digest.equals(Sha256.text(found.digest()));
             return matches ? Optional.of(bytes) : Optional.empty();
         } catch (IOException e) {
             throw new CommandFailedException("cannot read " + file + ": " + e, e);
