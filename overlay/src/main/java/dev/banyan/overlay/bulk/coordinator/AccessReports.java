@@ -40,7 +40,7 @@ final class AccessReports {
         transfer.measuredNanos = nowNanos;
         double down = 0;
         double up = 0;
-        for (TransferRecord other : transfers.all()) {
+        for (TransferRecord other : transfers.view()) {
             double overlap = overlap(nowNanos - other.measuredNanos);
             down += other.measured.down() * overlap;
             up += other.measured.up() * overlap;
@@ -66,7 +66,7 @@ final class AccessReports {
     void tellOwn(long nowNanos) {
         AccessRate best = estimate.best(nowNanos);
         boolean silent = told.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
-        if (!silent && !transfers.all().isEmpty()) {
+        if (!silent && !transfers.view().isEmpty()) {
             told = best;
             tell(neighbourhood.self, best, nowNanos);
         }

@@ -55,10 +55,39 @@ final class KnownTransfers {
     /** Null if this node takes no part in it, or no more. */
     @Nullable
     TransferRecord get(TransferId id) {
-        return active.get(id);
+        return dirty(active.get(id));
     }
 
+    private static @Nullable TransferRecord dirty(@Nullable TransferRecord transfer) {
+        if (transfer != null) {
+            transfer.markDirty();
+        }
+        return transfer;
+    }
+
+    /** Returns all records. Like {@link #get} and {@link #fetched}, it marks them dirty, because the caller may change them. */
     Collection<TransferRecord> all() {
+        markAllDirty();
+        return view();
+    }
+
+    void markAllDirty() {
+        active.values().forEach(TransferRecord::markDirty);
+    }
+
+    /** Returns the records that are dirty or have reached a deadline. After an image pull, most others are idle offers. */
+    List<TransferRecord> due(long nowNanos) {
+        List<TransferRecord> due = new ArrayList<>();
+        for (TransferRecord transfer : active.values()) {
+            if (transfer.dueNanos <= nowNanos) {
+                due.add(transfer);
+            }
+        }
+        return due;
+    }
+
+    /** Returns all records, for a caller that only reads or ends them. */
+    Collection<TransferRecord> view() {
         return Collections.unmodifiableCollection(active.values());
     }
 
@@ -80,7 +109,7 @@ final class KnownTransfers {
                 newest = transfer;
             }
         }
-        return newest;
+        return dirty(newest);
     }
 
     List<Quota> quotas() {

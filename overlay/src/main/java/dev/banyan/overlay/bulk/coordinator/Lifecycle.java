@@ -52,7 +52,7 @@ final class Lifecycle {
             refuse(header.id(), "another member is already downloading it");
             return;
         }
-        Optional<TransferRecord> later = transfers.all().stream()
+        Optional<TransferRecord> later = transfers.view().stream()
                 .filter(transfer -> transfer.header.obsoletes(header) || header.isOvertakenBy(transfer.header))
                 .findFirst();
         if (later.isPresent()) {
@@ -107,7 +107,7 @@ final class Lifecycle {
      */
     void withdrawFor(TransferHeader newer) {
 
-        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+        for (TransferRecord transfer : List.copyOf(transfers.view())) {
             TransferHeader header = transfer.header;
             boolean competes = header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
             if (competes && transfer.isOnlyOnOffer()) {
@@ -272,7 +272,7 @@ final class Lifecycle {
      * that stays for the new transfer. Every member does so when it hears of the new one, so nothing is passed on.
      */
     void endSuperseded(TransferHeader header) {
-        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+        for (TransferRecord transfer : List.copyOf(transfers.view())) {
             if (header.supersedes(transfer.header)) {
                 String reason = header.isOpen()
                         ? "another member took over the download"

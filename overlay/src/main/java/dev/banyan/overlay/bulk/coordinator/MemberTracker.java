@@ -116,6 +116,7 @@ final class MemberTracker {
     void resendRoute(TransferRecord transfer, NodeId member) {
         if (transfer.routes.newest != null && members != null && members.containsKey(member)) {
             transfer.routes.wanted.add(member);
+            transfer.markDirty();
         }
     }
 
@@ -153,7 +154,10 @@ final class MemberTracker {
                     tell(transfer, member, new MemberState.Waiting());
                 }
             });
-            work.then(transfer.schedule::rosterChanged);
+            work.then(() -> {
+                transfer.schedule.rosterChanged();
+                transfer.markDirty();
+            });
         }
     }
 
@@ -274,7 +278,7 @@ final class MemberTracker {
             work.forEach(overdue, member -> strike(member, new MemberState.Gone(), all));
             work.then(() -> changed(all));
         }
-        work.go(1 + transfers.all().size()); // the roster, and the results of each transfer
+        work.go(1 + transfers.view().size()); // the roster, and the results of each transfer
         if (whole && arrivals.nextWakeNanos() <= nowNanos) {
             transfers.all().forEach(transfer -> cover(transfer, all));
             arrivals.looked(nowNanos);
@@ -316,6 +320,7 @@ final class MemberTracker {
         boolean isMember = !state.isFinal() || transfer.results.knows(member);
         if (isMember && transfer.involves(member)) {
             transfer.results.merge(new ResultEntry(member, 0, state), nowNanos);
+            transfer.markDirty();
         }
     }
 
@@ -338,6 +343,7 @@ final class MemberTracker {
             transfer.results.coverRoster();
         }
         transfer.noteSource(all.containsKey(transfer.header.source()), nowNanos);
+        transfer.markDirty();
     }
 
     private static Collection<String> namedBy(TransferRecord transfer) {
@@ -360,7 +366,13 @@ final class MemberTracker {
     void begun(TransferRecord transfer) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
-            work.forEach(all.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
+            NodeId source = transfer.header.source();
+            // The recipients of a download register themselves, so it needs no pass over the roster.
+            NavigableMap<NodeId, RosterMember> candidates =
+                    transfer.header.kind().distribution().namesRecipients()
+                            ? all
+                            : all.subMap(source, true, source, true);
+            work.forEach(candidates.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
             work.then(() -> {
                 if (!transfer.header.recipients().areAll()) {
                     arrivals.named(transfer.header.id(), nowNanos);

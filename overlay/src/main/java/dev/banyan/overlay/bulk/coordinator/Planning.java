@@ -49,9 +49,7 @@ final class Planning {
     void update(TransferRecord transfer, boolean starved, long nowNanos) {
         tellParts(transfer);
         routes.update(transfer, nowNanos);
-        if (!transfer.header.isPlanned()
-                || !transfer.knowsRecipients()
-                || nowNanos < transfer.schedule.nextWakeNanos()) {
+        if (!transfer.needsPlan() || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
         }
         SortedMap<NodeId, RosterMember> members = roster.recipientsOf(transfer);
@@ -91,7 +89,7 @@ final class Planning {
         if (!transfer.planUntold.isEmpty()) {
             return nowNanos;
         }
-        boolean plans = roster.isWhole() && transfer.header.isPlanned() && transfer.knowsRecipients();
+        boolean plans = roster.isWhole() && transfer.needsPlan();
         long wake = plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
         return Math.min(wake, routes.nextWakeNanos(transfer, nowNanos));
     }

@@ -228,6 +228,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> siteChanged(long nowNanos, Site site) {
         neighbourhood.site = site;
         roster.siteChanged(site);
+        transfers.markAllDirty();
         return update(nowNanos);
     }
 
@@ -373,6 +374,7 @@ public final class TransferCoordinator {
     /** This node is about to leave the group. Answered by MayLeave. */
     public List<CoordinatorEffect> leave(long nowNanos) {
         leaving.begin(nowNanos);
+        transfers.markAllDirty();
         return update(nowNanos);
     }
 
@@ -387,8 +389,9 @@ public final class TransferCoordinator {
         this.nowNanos = nowNanos;
         roster.tick(nowNanos);
         leases.update(nowNanos);
-        for (TransferRecord transfer : List.copyOf(transfers.all())) {
+        for (TransferRecord transfer : transfers.due(nowNanos)) {
             update(transfer);
+            transfer.dueNanos = nextWakeNanos(transfer);
         }
         lifecycle.makeRoom();
         leaving.update(nowNanos);
@@ -433,11 +436,14 @@ public final class TransferCoordinator {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
         wake = Math.min(wake, transfers.nextChangedNanos());
-        for (TransferRecord transfer : transfers.all()) {
-            wake = Math.min(wake, transfer.nextWakeNanos(nowNanos));
-            wake = Math.min(wake, planning.nextWakeNanos(transfer, nowNanos));
+        for (TransferRecord transfer : transfers.view()) {
+            wake = Math.min(wake, transfer.isDirty() ? nextWakeNanos(transfer) : transfer.dueNanos);
         }
         return wake;
+    }
+
+    private long nextWakeNanos(TransferRecord transfer) {
+        return Math.min(transfer.nextWakeNanos(nowNanos), planning.nextWakeNanos(transfer, nowNanos));
     }
 
     /** Estimates how many members receive a transfer. */
@@ -473,7 +479,7 @@ public final class TransferCoordinator {
 
     /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */
     public boolean isUnderWay() {
-        for (TransferRecord transfer : transfers.all()) {
+        for (TransferRecord transfer : transfers.view()) {
             if (transfer.results.isUnderWay()) {
                 return true;
             }

@@ -85,6 +85,9 @@ final class TransferRecord {
     long measuredNanos;
     boolean begun;
 
+    /** The next deadline as of the last update, or {@link Long#MIN_VALUE} if an input may have changed the record since. */
+    long dueNanos = Long.MIN_VALUE;
+
     /** At the source: the earliest time for reporting mere progress to the host again. */
     long outcomeDueNanos = Long.MIN_VALUE;
 
@@ -148,6 +151,15 @@ final class TransferRecord {
         }
     }
 
+    /** Includes this record in the coordinator's next update. */
+    void markDirty() {
+        dueNanos = Long.MIN_VALUE;
+    }
+
+    boolean isDirty() {
+        return dueNanos == Long.MIN_VALUE;
+    }
+
     /** A client of this node wants the fetched content. */
     void take() {
         takesPart = true;
@@ -161,6 +173,14 @@ final class TransferRecord {
         results.release();
         plannedParents.clear();
         redials.clear();
+    }
+
+    /** Returns whether the root plans the transfer. A download gets its first plan when another member requests it. */
+    boolean needsPlan() {
+        boolean hasRecipients = header.kind().distribution().namesRecipients() || !joined.isEmpty();
+        return header.isPlanned()
+                && knowsRecipients()
+                && (hasRecipients || planVersion().isPresent());
     }
 
     /** Whether that member is to have the file, or is its source; at the root, which hears of all that ask. */

@@ -20,7 +20,7 @@ public enum Distribution {
     }
 
     /** Whether the members in the header receive the content without requesting it. */
-    boolean namesRecipients() {
+    public boolean namesRecipients() {
         return namesRecipients;
     }
 

@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -462,5 +463,31 @@ class PlanningTest extends OneDirectory {
                 .singleElement()
                 .satisfies(refused ->
                         assertThat(refused.reason()).contains("parent").contains(why));
+    }
+
+    @Test
+    void aDownloadHasNoPlanUntilAnotherMemberRequestsIt() {
+        TransferHeader download = new TransferHeader(
+                OWN_STRIPED.id(),
+                SELF,
+                "layer",
+                1000,
+                FileMetadata.UNKNOWN,
+                OWN_STRIPED.chunkBytes(),
+                1,
+                RecipientSet.ALL,
+                new TransferKind.Fetched(new OriginFetch("layer", 1)));
+        neighbourUp(CHILD, LinkRole.CHILD);
+        membersAttached(children(CHILD, FAR));
+
+        send(download);
+        assertThat(plansTo(CHILD)).isEmpty();
+
+        from(CHILD, new TransferMessage.RecipientsJoined(download.id(), List.of(FAR)));
+        assertThat(plansTo(CHILD))
+                .singleElement()
+                .satisfies(plan -> assertThat(plan.seats())
+                        .extracting(StripePlan.Seat::node)
+                        .containsExactlyInAnyOrder(SELF, FAR));
     }
 }
