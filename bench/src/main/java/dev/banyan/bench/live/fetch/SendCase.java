@@ -25,7 +25,7 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
         Path received = Files.createDirectory(testbed.path("received"));
         String security = tls ? tlsSettings() : "";
         CommandMember source = testbed.node("source", security);
-        testbed.node("member", security + "receive.directory = \"" + received + '"');
+        testbed.node("member", security + "bulk.receive-directory = \"" + received + '"');
         PartProcess sender = testbed.fleet().start("sender", CopyPart.class, List.of());
         PartProcess receiver = testbed.fleet().start("receiver", CopyPart.class, List.of());
         String name = tls ? "send with TLS" : "send";

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FetchBenchTest implements Watcher {
     @Override
@@ -32,6 +34,19 @@ class FetchBenchTest implements Watcher {
                 FetchBench.run(new FetchBenchOptions(List.of(FetchBenchOptions.Case.GET), 9 << 20, 1, 1), this);
         assertThat(report.results())
                 .hasSize(3)
+                .allSatisfy(row -> assertThat(row.baseline().median()).isPositive());
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @Tag("extended")
+    @EnumSource(names = "GET", mode = EnumSource.Mode.EXCLUDE)
+    void measuresTheOtherCasesWithRealProcesses(FetchBenchOptions.Case one) {
+        assumeTrue(one.missingPrograms().isEmpty());
+
+        assertThat(FetchBench.run(new FetchBenchOptions(List.of(one), 9 << 20, 2, 1), this)
+                        .results())
+                .hasSizeGreaterThan(1)
                 .allSatisfy(row -> assertThat(row.baseline().median()).isPositive());
     }
 }
