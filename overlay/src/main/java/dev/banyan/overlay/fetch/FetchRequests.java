@@ -17,9 +17,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class FetchRequests {
     /** Content can enter and leave the cache between the lookup and the event loop's turn. */
     private static final int LOOKUPS_MAX = 4;
+
+    private static final int REJECTED_SEGMENTS_MAX = 64;
 
     /** Blocking work. */
     @FunctionalInterface
@@ -46,6 +51,9 @@ public final class FetchRequests {
     private final FetchResources resources;
     private final CacheLookups lookups;
     private final OutputFiles outputs;
+
+    /** The first segments of files that did not match their digests, oldest first. Other members may still offer the wrong segment. */
+    private final Queue<String> rejectedSegments = new ConcurrentLinkedQueue<>();
 
     FetchRequests(
             Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups, OutputFiles outputs) {
@@ -82,6 +90,18 @@ public final class FetchRequests {
         });
     }
 
+    /** Like {@link #fetch(URI, FetchOptions)}, but fails without a download if the origin reports another length. */
+    public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+        return submit(() -> {
+            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
+            if (!checked.content().representation().length().equals(OptionalLong.of(bytes))) {
+                checked.body().ifPresent(Origin::close);
+                throw new NotSharedException("it does not have the expected " + bytes + " bytes");
+            }
+            return resources.content(checked, true, sharing(checked.content(), options, Optional.empty()));
+        });
+    }
+
     /** Like {@link #fetch(URI, FetchOptions)}, without a check at the origin. The caller is responsible for the client's authorization. */
     public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
         return submit(() -> resources.content(
@@ -104,11 +124,12 @@ public final class FetchRequests {
                     return Optional.empty();
                 }
                 return Optional.of(new Segments(
-                        resources.origin().checkSegments(content),
-                        options,
-                        bytes,
-                        FetchRequests.this,
-                        () -> output.flatMap(outputs::open)));
+                                resources.origin().checkSegments(content),
+                                options,
+                                bytes,
+                                FetchRequests.this,
+                                () -> output.flatMap(outputs::open)))
+                        .filter(segments -> !rejectedSegments.contains(segments.firstKey()));
             }
         };
     }
@@ -117,6 +138,9 @@ public final class FetchRequests {
     private FetchedContent fetchUnsized(String key, OriginContent content) throws IOException {
         String problem = content.representation().restriction().orElseThrow() + ", and the group could not cache it";
         UnsizedDownload download = new UnsizedDownload(key, content, resources, this);
+        if (UnsizedDownload.hasExpiredFailure(store(), key)) {
+            evict(key);
+        }
         try {
             SharedCopy copy = cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, download, answer)));
             if (copy.bytes() == 0) {
@@ -133,6 +157,10 @@ public final class FetchRequests {
                 incoming.awaitCommit();
             }
             FetchResult result = resources.contentOfGroup(key, () -> inquire(key));
+            if (result.bytes() != copy.bytes()) {
+                // The empty entry of a failed download has replaced it.
+                throw new NotSharedException(problem);
+            }
             result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
             return result;
         } catch (SharedCopy.Failure e) {
@@ -232,6 +260,14 @@ public final class FetchRequests {
         }
         throw new SharedCopy.Failure(
                 "it is evicted as fast as it is cached; raise banyan.origin.limit", Fallback.BYPASS, null);
+    }
+
+    /** Makes later requests for the file use the origin. */
+    void reject(Segments segments) {
+        rejectedSegments.add(segments.firstKey());
+        if (rejectedSegments.size() > REJECTED_SEGMENTS_MAX) {
+            rejectedSegments.poll();
+        }
     }
 
     /** Removes a complete entry, and withdraws it from the group. Blocks. */

@@ -213,6 +213,11 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
+    /** Records that the bytes of {@link #download} did not match their digest. Blocking. */
+    void failedDigestCheck() {
+        Optional.ofNullable(segments).ifPresent(Segments::reject);
+    }
+
     void comesFrom(From source) {
         from = source;
     }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginException;
@@ -58,7 +59,12 @@ final class OriginBlocks implements BlockSource {
         }
         fill(in, into, offset, length);
         if (cursor == result.bytes() && offered().digest().isPresent()) {
-            Digests.requireKey(offered().digest().get(), whole);
+            try {
+                Digests.requireKey(offered().digest().get(), whole);
+            } catch (StoreException e) {
+                result.failedDigestCheck();
+                throw e;
+            }
         }
         return hasValidator() ? null : new Unproven(Digests.ofChunk(Unpooled.wrappedBuffer(into, offset, length)), in);
     }

@@ -38,7 +38,23 @@ record Segments(
     void evictBehind(long offset) {
         long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
         if (old >= 0) {
-            requests.evict(at(old, Duration.ZERO).cacheKey().orElseThrow());
+            requests.evict(keyAt(old));
         }
+    }
+
+    /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
+    void reject() {
+        requests.reject(this);
+        for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {
+            requests.evict(keyAt(offset));
+        }
+    }
+
+    String firstKey() {
+        return keyAt(0);
+    }
+
+    private String keyAt(long offset) {
+        return at(offset, Duration.ZERO).cacheKey().orElseThrow();
     }
 }

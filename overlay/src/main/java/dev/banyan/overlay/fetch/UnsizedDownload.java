@@ -112,6 +112,12 @@ final class UnsizedDownload {
                 && store.find(key).filter(entry -> entry.bytes() == 0).isPresent();
     }
 
+    /** Returns whether the entry records a failure that is older than {@link #FAILURE_KEPT}, as it can after a restart. Blocking. */
+    static boolean hasExpiredFailure(ContentCache store, String key) {
+        return hasFailed(store, key)
+                && System.currentTimeMillis() - store.path(key).toFile().lastModified() > FAILURE_KEPT.toMillis();
+    }
+
     /** Returns false if the origin has stalled, so that another member should try. Any thread. */
     boolean isAlive() {
         return System.nanoTime() - lastDataNanos < SILENCE_MAX.toNanos();

@@ -221,6 +221,20 @@ class LargeDownloadTest {
         assertThat(output("a", "/wrong").toFile()).size().isLessThan(large.length);
     }
 
+    @Test
+    void aRetryAfterAWrongSegmentUsesTheOrigin() throws IOException {
+        byte[] damaged = large.clone();
+        damaged[large.length - 1]++;
+        server.file("/repaired", damaged, TAG);
+        assertThatThrownBy(() -> assertGets("a", "/repaired", withDigestOf(large), large))
+                .hasMessageContaining("has the digest");
+
+        server.file("/repaired", large, TAG);
+
+        assertThat(assertGets("a", "/repaired", withDigestOf(large), large).bypassReason())
+                .isPresent();
+    }
+
     /** @param beforeEnd runs in downloads, but not in probes */
     private void serveChunked(String path, byte[] content, String caching, WebServer.Answer beforeEnd) {
         server.answer(path, exchange -> {

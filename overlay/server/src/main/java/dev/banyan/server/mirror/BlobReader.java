@@ -91,6 +91,10 @@ final class BlobReader implements Closeable {
             try (InputStream end = content.stream(content.bytes() - 1)) {
                 end.readAllBytes();
             }
+            if (content.available() < content.bytes()) {
+                // A second read would fetch evicted segments again, and stop before the digest check.
+                throw new IOException("the verified blob does not fit into the cache");
+            }
         }
         return content.stream(position);
     }

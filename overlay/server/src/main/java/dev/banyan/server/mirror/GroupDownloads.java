@@ -13,6 +13,9 @@ interface GroupDownloads {
     /** Returns content after its origin has authorized the request; see {@link dev.banyan.overlay.Group#fetch}. */
     CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
 
+    /** Like {@link #fetch}, but fails without a download if the origin reports another length. */
+    CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes);
+
     /** Returns content without a check at its origin. */
     CompletionStage<FetchedContent> fetchAuthorized(OriginContent content);
 
@@ -21,6 +24,11 @@ interface GroupDownloads {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
                 return requests.get().fetch(uri, options);
+            }
+
+            @Override
+            public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+                return requests.get().fetchOfLength(uri, options, bytes);
             }
 
             @Override

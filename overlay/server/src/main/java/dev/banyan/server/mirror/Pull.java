@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -110,8 +111,7 @@ final class Pull {
     }
 
     /**
-     * Gets a blob through the group, reusing a recent authorization if there is one, and starts on the small layers that follow it. Those only
-     * enter the cache: the client's requests for them are authorized like any other.
+     * Gets a blob through the group. If authorizations are reused, it also starts on the small layers that follow it, each after its own check.
      */
     FetchedContent fetchBlob(RegistryPath path) throws IOException {
         Optional<CompletableFuture<OptionalLong>> earlier =
@@ -120,28 +120,25 @@ final class Pull {
         FetchedContent content = shared(
                 bytes.isPresent()
                         ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
-                        : fetchChecked(path));
-        if (exchange.header("Range").isEmpty()) {
+                        : fetchChecked(path, () -> client.fetch(uri(path), options(path))));
+        // A check ahead of time is worth its request only if the client's own request can reuse it.
+        if (client.authorizations().areReused() && exchange.header("Range").isEmpty()) {
             client.layers().takeFollowing(path).forEach(this::readAhead);
         }
         return content;
     }
 
-    /** A check is worth its request only if the client's own request can reuse it. */
     private void readAhead(ImageLayers.Layer layer) {
         RegistryPath path = layer.path();
-        if (!client.authorizations().areReused()) {
-            var unused = client.fetchAuthorized(uri(path), options(path), layer.bytes());
-        } else if (client.authorizations()
-                .find(identity(path), System.nanoTime())
-                .isEmpty()) {
-            var unused = fetchChecked(path);
+        if (client.authorizations().find(identity(path), System.nanoTime()).isEmpty()) {
+            var unused = fetchChecked(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
         }
     }
 
-    private CompletableFuture<FetchedContent> fetchChecked(RegistryPath path) {
+    private CompletableFuture<FetchedContent> fetchChecked(
+            RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
         long startNanos = System.nanoTime();
-        CompletableFuture<FetchedContent> content = client.fetch(uri(path), options(path));
+        CompletableFuture<FetchedContent> content = request.get();
         client.authorizations()
                 .add(
                         identity(path),

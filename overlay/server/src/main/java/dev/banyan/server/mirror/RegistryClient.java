@@ -88,6 +88,11 @@ final class RegistryClient {
         return options.onlyFromGroup() ? request.get() : tracked(request);
     }
 
+    /** Like {@link #fetch}, but fails without a download if the blob has another size. */
+    CompletableFuture<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+        return tracked(() -> fromGroup(() -> group.fetchOfLength(uri, options, bytes)));
+    }
+
     /** Like {@link #fetch}, for a blob of known size, without asking the registry for authorization. */
     CompletableFuture<FetchedContent> fetchAuthorized(URI uri, FetchOptions options, long bytes) {
         Representation blob = new Representation(

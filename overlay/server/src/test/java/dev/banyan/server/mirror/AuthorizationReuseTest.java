@@ -111,10 +111,13 @@ class AuthorizationReuseTest {
     }
 
     @Test
-    void aLayerWhoseManifestStatesTheWrongSizeIsStillServed() throws Exception {
+    void aLayerWhoseManifestStatesTheWrongSizeIsNotReadAheadButServed() throws Exception {
         String next = store("sized", "blobs", "longer");
         beginPull("sized", layer("longer").replace(":6}", ":2}"));
         assertThat(get(next, "sized").body()).isEqualTo("longer");
+        assertThat(registry.requests())
+                .filteredOn(line -> line.endsWith(next))
+                .containsExactly("HEAD " + next, "HEAD " + next, "GET " + next);
     }
 
     @Test

@@ -161,6 +161,11 @@ class MirrorFailureTest {
             }
 
             @Override
+            public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+                return fromGroup(options);
+            }
+
+            @Override
             public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
                 return fromGroup(FetchOptions.defaults());
             }
