@@ -21,13 +21,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 /** A topic on which one node counts from 1, and what subscribers at other nodes have heard of it over all lives of their nodes. */
 final class CountingTopic implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long EVERY_MILLIS = 20;
 
+    private final String name;
     private final String path;
     private final AtomicInteger published = new AtomicInteger();
     private final Map<NodeProcess, List<String>> heard = new HashMap<>();
@@ -38,7 +38,8 @@ final class CountingTopic implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // If publishing stops, assertUnbroken() times out.
     CountingTopic(NodeProcess publisher) throws IOException {
-        path = "/v1/topics/count-of-" + publisher.name;
+        name = "count-of-" + publisher.name;
+        path = "/v1/topics/" + name;
         socket = publisher.socket(path + "/publish");
         counter.scheduleWithFixedDelay(this::publish, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -46,6 +47,14 @@ final class CountingTopic implements AutoCloseable {
     private void publish() {
         socket.sendBinary(UTF_8.encode(Integer.toString(published.incrementAndGet())), true)
                 .join();
+    }
+
+    /** Waits until the root knows the publisher. A restarted root takes one that it learns of after a subscription for new, and replays it. */
+    void awaitPublisherAt(NodeProcess root) {
+        await(root.name + " knows the publisher")
+                .until(() -> root.get("/v1/topics").findParents("topic").stream()
+                        .anyMatch(use -> use.path("topic").asText().equals(name)
+                                && use.path("publishers").asInt() > 0));
     }
 
     /** Subscribes behind the last message that was heard at this node. */
@@ -81,11 +90,15 @@ final class CountingTopic implements AutoCloseable {
     /** Waits until all subscribers have a message that is yet to be published, and asserts that they have each one before it, once. */
     void assertUnbroken() {
         int next = published.get() + 1;
-        String[] all =
-                IntStream.rangeClosed(1, next).mapToObj(Integer::toString).toArray(String[]::new);
+
         heard.forEach((node, values) -> {
             await(node.name + " hears " + next + " messages").until(() -> values.size() >= next);
-            assertThat(List.copyOf(values)).as("heard at " + node.name).startsWith(all);
+            // One by one, because the message for a long list omits its middle.
+            for (int number = 1; number <= next; number++) {
+                assertThat(values.get(number - 1))
+                        .as("message %d at %s", number, node.name)
+                        .isEqualTo(Integer.toString(number));
+            }
         });
     }
 

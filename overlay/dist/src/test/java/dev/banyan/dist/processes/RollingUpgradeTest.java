@@ -216,6 +216,7 @@ class RollingUpgradeTest {
                                         .at("/place/subtreeMembers")
                                         .asInt()
                                 == NODES - 1);
+                topic.awaitPublisherAt(fleet.node("n1"));
                 topic.subscribeAt(node);
                 topic.assertUnbroken();
                 node.awaitTransfer(
