@@ -1,6 +1,6 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.link.BufferPools;
+import dev.banyan.overlay.buffer.BufferPools;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -12,21 +12,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one stream that this node holds, at their offsets. What was received in large pieces stays in the buffer it came in; small
- * pieces are copied together, so that the log pins at most {@value #PIN_FACTOR} times what it holds, and a part of one slab. On the
- * group's event loop only.
+ * The bytes of one stream that this node holds, by offset. Large pieces of full buffers are retained without a copy; all others are copied
+ * into slabs. A log therefore occupies little more than its size. If its buffers also contain other streams, it can keep up to
+ * {@value #PIN_FACTOR} times its size allocated. Use it only on the group's event loop.
  */
 final class StreamLog {
     private static final int PIN_FACTOR = 4;
+
+    /** A buffer is retained only if at least this share of it contains data. Reads fill their buffers only at high rates. */
+    private static final double RETAINED_FILL_MIN = 0.875;
+
     private static final int SLAB_BYTES_MIN = 1024;
     private static final int SLAB_BYTES_MAX = 65_536;
     private static final int SEGMENTS_MIN = 8;
 
     /**
-     * Smaller pieces are always copied into slabs. Retaining one buffer per 1 KiB message would double the log's direct memory and keep
-     * about 400 bytes of heap objects alive for each message.
+     * Smaller pieces are always copied. Their buffers come in many sizes, and the pool would keep spare ones of each size.
      */
-    private static final int RETAINED_BYTES_MIN = 16_384;
+    private static final int RETAINED_BYTES_MIN = 32_768;
 
     /** Up to this size, a plain array costs less than the pool, whose code is slow until it has been compiled. */
     private static final int UNPOOLED_BYTES_MAX = 16_384;
@@ -39,10 +42,10 @@ final class StreamLog {
         int length;
         private @Nullable ByteBuffer ints;
 
-        Segment(long offset, ByteBuf bytes, int length) {
+        Segment(long offset, ByteBuf bytes, int begin, int length) {
             this.offset = offset;
             this.bytes = bytes;
-            this.begin = bytes.readerIndex();
+            this.begin = begin;
             this.length = length;
         }
 
@@ -72,7 +75,10 @@ final class StreamLog {
     private int first;
     private int count;
     private long end;
+
+    /** The latest segment that was copied; its buffer may have room for more. */
     private @Nullable Segment slab;
+
     /** Where the last length of a message was read; the next one is mostly there, too. */
     private @Nullable Segment scanned;
 
@@ -105,23 +111,22 @@ final class StreamLog {
 
     private void appendPart(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        if (length >= RETAINED_BYTES_MIN && (long) length * PIN_FACTOR >= pinned(bytes)) {
-            add(new Segment(end, bytes, length));
+        if (length >= RETAINED_BYTES_MIN && wastesLittle(bytes)) {
+            add(new Segment(end, bytes, bytes.readerIndex(), length));
             end += length;
-            slab = null;
-            slabBytes = SLAB_BYTES_MIN;
         } else {
             copy(bytes);
             bytes.release();
         }
     }
 
-    private static int pinned(ByteBuf bytes) {
+    private static boolean wastesLittle(ByteBuf bytes) {
         ByteBuf root = bytes;
         for (ByteBuf behind = root.unwrap(); behind != null; behind = root.unwrap()) {
             root = behind;
         }
-        return root.capacity();
+        return (long) bytes.readableBytes() * PIN_FACTOR >= root.capacity()
+                && root.writerIndex() >= RETAINED_FILL_MIN * root.capacity();
     }
 
     private void copy(ByteBuf bytes) {
@@ -130,15 +135,23 @@ final class StreamLog {
             if (target == null || !target.bytes.isWritable()) {
                 int grownBytes = target == null ? slabBytes : 2 * slabBytes;
                 slabBytes = Math.min(SLAB_BYTES_MAX, Math.max(grownBytes, bytes.readableBytes()));
-                target = new Segment(end, allocator.directBuffer(slabBytes, slabBytes), 0);
-                slab = target;
-                add(target);
+                target = addSlabSegment(allocator.directBuffer(slabBytes, slabBytes));
+            } else if (target.end() != end) {
+                // A retained piece lies in between.
+                target = addSlabSegment(target.bytes.retain());
             }
             int part = Math.min(bytes.readableBytes(), target.bytes.writableBytes());
             target.bytes.writeBytes(bytes, part);
             target.length += part;
             end += part;
         }
+    }
+
+    private Segment addSlabSegment(ByteBuf buffer) {
+        Segment segment = new Segment(end, buffer, buffer.writerIndex(), 0);
+        slab = segment;
+        add(segment);
+        return segment;
     }
 
     private void add(Segment segment) {

@@ -83,8 +83,8 @@ class StreamLogTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 1036, 5000, 16_000})
-    void smallMessagesOccupyTheirOwnSizePlusAtMostOneSlab(int messageBytes) {
+    @ValueSource(ints = {100, 1036, 5000, 16_000, 20_000, 65_536})
+    void piecesOfHalfEmptyBuffersOccupyTheirOwnSizePlusAtMostOneSlab(int messageBytes) {
         UnpooledByteBufAllocator metered = new UnpooledByteBufAllocator(true);
         StreamLog log = new StreamLog(metered, 0);
 
@@ -93,6 +93,23 @@ class StreamLogTest {
         }
 
         assertThat(metered.metric().usedDirectMemory()).isBetween(log.end(), log.end() + 65_536);
+        log.discard();
+        assertThat(metered.metric().usedDirectMemory()).isZero();
+    }
+
+    @Test
+    void aSlabIsSharedByThePiecesBeforeAndAfterARetainedOne() {
+        UnpooledByteBufAllocator metered = new UnpooledByteBufAllocator(true);
+        StreamLog log = new StreamLog(metered, 0);
+        log.append(metered.directBuffer(4).writeInt(1));
+        log.append(metered.directBuffer(65_536).writeZero(65_536));
+        long allocated = metered.metric().usedDirectMemory();
+
+        log.append(metered.directBuffer(4).writeInt(2));
+
+        assertThat(metered.metric().usedDirectMemory()).isEqualTo(allocated);
+        log.release(65_540);
+        assertThat(log.intAt(65_540)).isEqualTo(2);
         log.discard();
         assertThat(metered.metric().usedDirectMemory()).isZero();
     }

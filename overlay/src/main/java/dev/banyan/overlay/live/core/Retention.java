@@ -4,6 +4,10 @@ package dev.banyan.overlay.live.core;
 final class Retention {
     private static final int STEPS = 16;
     private static final int MARKS = 128;
+
+    /** Unlike a grant, a release sends no frame, so small steps cost little. */
+    private static final long RELEASE_STEP_BYTES_MAX = 262_144;
+
     /** So many minimum windows a stream has before it has shown that it uses more. */
     private static final int FIRST_WINDOW = 4;
     /** The window is at least so many times what is used, so that the next grant is there before the last is used up. */
@@ -54,7 +58,7 @@ final class Retention {
         // does.
         long must = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
         long wish = tight ? needed : Math.max(needed - state.settings.replayBytes(), must);
-        long step = tight ? 1 : stepBytes(stream);
+        long step = tight ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
         if (Math.max(wish, must) - stream.stored < step && needed < stream.have) {
             return;
         }
