@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 public final class SessionFeatures implements GroupFeatures {
     private final TransferWiring wiring;
     private final GroupTransfers transfers;
-    private final FileSender sender;
-    private final Fetches fetches;
+    private final Lazy<FileSender> sender;
+    private final Lazy<Fetches> fetches;
     private final StateActions state;
 
     SessionFeatures(
@@ -29,8 +29,8 @@ public final class SessionFeatures implements GroupFeatures {
             StateActions state) {
         this.wiring = wiring;
         this.transfers = new GroupTransfers(wiring, storage, releases, this::fetches);
-        this.sender = new FileSender(wiring, transfers, members, releases.stamps());
-        this.fetches = new Fetches(wiring, transfers, fetch);
+        this.sender = new Lazy<>(() -> new FileSender(wiring, transfers, members, releases.stamps()));
+        this.fetches = new Lazy<>(() -> new Fetches(wiring, transfers, fetch));
         this.state = state;
     }
 
@@ -45,11 +45,11 @@ public final class SessionFeatures implements GroupFeatures {
     }
 
     FileSender sender() {
-        return sender;
+        return sender.get();
     }
 
     Fetches fetches() {
-        return fetches;
+        return fetches.get();
     }
 
     /** Passes the node's upload limit to the planner of transfers. The value is read on the event loop, so the latest one wins. */
