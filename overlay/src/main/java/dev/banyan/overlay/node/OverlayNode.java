@@ -62,14 +62,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -87,8 +84,6 @@ public final class OverlayNode implements Overlay {
     private static final PauseLog PAUSES = new PauseLog();
 
     private static final int KNOWN_PEERS_MAX = 10_000;
-    /** For disks that are busy: what is not closed in this time stays locked for a later life of the node in the same process. */
-    private static final Duration ABANDON_TIME = Duration.ofSeconds(10);
 
     private final NodeSettings settings;
     private final NodeId self;
@@ -111,7 +106,7 @@ public final class OverlayNode implements Overlay {
     private final long startedNanos = System.nanoTime();
     private final DiskPool disk;
     private final ScheduledExecutorService timer;
-    private final TransferFactory transfers;
+
     private final NodeServices services;
     private final Hooks hooks;
     private final FetchResources origins;
@@ -124,9 +119,7 @@ public final class OverlayNode implements Overlay {
     private final AtomicInteger publisherNumbers = new AtomicInteger();
     private final ConcurrentHashMap<String, GroupMember> groups = new ConcurrentHashMap<>();
     private final StatusReporter reporter = new StatusReporter(this, groups.values());
-    private final AtomicBoolean stopped = new AtomicBoolean();
-    private final CompletableFuture<Done> finished = new CompletableFuture<>();
-    private final CompletionStage<Done> ended = Callbacks.handOver(finished);
+    private final NodeShutdown shutdown;
 
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic tasks end when the timer is shut down
     private OverlayNode(
@@ -191,7 +184,8 @@ public final class OverlayNode implements Overlay {
                 settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
                 settings.name(),
                 directories::hookSucceeded);
-        this.transfers = new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock);
+        TransferFactory transfers =
+                new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock);
         this.services = new NodeServices(
                 transfers,
                 settings.send(),
@@ -209,6 +203,10 @@ public final class OverlayNode implements Overlay {
                         InstantSource.system()),
                 new DeploymentRecords(settings.name(), settings.deploy(), trust.records(), records),
                 settings.stateDirectory());
+        this.shutdown = new NodeShutdown(
+                settings,
+                new NodeShutdown.Components(
+                        control, groups.values(), services, mail, links, clock, timer, trust, state));
     }
 
     private LinkService startLinks(Optional<EnrolmentPort> enrolment) {
@@ -328,10 +326,10 @@ public final class OverlayNode implements Overlay {
         try {
             node = new OverlayNode(settings, credentials, records, state, control);
         } catch (LinkServiceException e) {
-            control.terminate(ABANDON_TIME);
+            control.terminate(NodeShutdown.ABANDON_TIME);
             throw new OverlayException("node " + settings.name() + ": " + e.getMessage(), e);
         } catch (RuntimeException e) {
-            control.terminate(ABANDON_TIME);
+            control.terminate(NodeShutdown.ABANDON_TIME);
             throw e;
         }
         try {
@@ -350,7 +348,7 @@ public final class OverlayNode implements Overlay {
     /** The node cannot stay; its owner hears of it by {@link #ended}. */
     private void giveUp(String reason) {
         LOG.error("node {} is stopping: {}", name(), reason);
-        Thread end = new Thread(() -> end(new OverlayException(reason)), "banyan-" + name() + "-end");
+        Thread end = new Thread(() -> shutdown.close(new OverlayException(reason)), "banyan-" + name() + "-end");
         end.setDaemon(true);
         end.start();
     }
@@ -427,7 +425,7 @@ public final class OverlayNode implements Overlay {
 
     /** Whether the node has stopped or is stopping. */
     public boolean isStopped() {
-        return stopped.get();
+        return shutdown.hasBegun();
     }
 
     /** This life of the node. */
@@ -555,7 +553,7 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public CompletionStage<Done> ended() {
-        return ended;
+        return shutdown.ended();
     }
 
     @Override
@@ -577,7 +575,7 @@ public final class OverlayNode implements Overlay {
                     "a group name must be 1 to 64 letters, digits, '_' or '-', starting with a letter or"
                             + " digit, was '" + group + "'");
         }
-        if (stopped.get()) {
+        if (shutdown.hasBegun()) {
             throw new OverlayException("node " + name() + " has stopped; start a new one");
         }
         // Known to the control plane at once, so that a replacement takes the group along.
@@ -663,87 +661,13 @@ public final class OverlayNode implements Overlay {
     @Override
     public void close() {
         NonBlockingThread.rejectBlocking("Overlay.close");
-        end(null);
-    }
-
-    private void end(@Nullable OverlayException why) {
-        if (!stopped.compareAndSet(false, true)) {
-            CompletableFuture<?> byAnother = finished.handle((done, failure) -> done);
-            await(
-                    "finish stopping",
-                    byAnother,
-                    settings.group().longestLeave().plus(settings.closeTimeout().multipliedBy(3)));
-            return;
-        }
-        control.beginStop();
-        stopDeployments();
-        // First, so that senders hear of it.
-        hooks.close();
-        await(
-                "leave its groups",
-                CompletableFuture.allOf(groups.values().stream()
-                        .map(group -> group.lifecycle().stop().toCompletableFuture())
-                        .toArray(CompletableFuture<?>[]::new)),
-                settings.group().longestLeave().plus(settings.closeTimeout()));
-        // What has not ended by itself: files are kept for the next life.
-        await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
-        groups.values().forEach(group -> group.lifecycle().abandon());
-        mail.stop();
-        links.close();
-        await("leave the cluster", control.leave(), settings.closeTimeout());
-        stopThreads();
-        if (why == null) {
-            finished.complete(Done.getInstance());
-        } else {
-            finished.completeExceptionally(why);
-        }
+        shutdown.close(null);
     }
 
     @Override
     public void crash() {
         NonBlockingThread.rejectBlocking("Overlay.crash");
-        if (!stopped.compareAndSet(false, true)) {
-            return;
-        }
-        groups.values().forEach(GroupMember::cut);
-        control.beginStop();
-        stopDeployments();
-        hooks.abandon();
-        mail.stop();
-        links.reset();
-        await("release the resources of its transfers", transfers.abandonAll(), ABANDON_TIME);
-        groups.values().forEach(group -> group.lifecycle().abandon());
-        links.abort();
-        stopThreads();
-        finished.complete(Done.getInstance());
-    }
-
-    /** Before the hooks stop, so that an interrupted hook does not count as failed. */
-    private void stopDeployments() {
-        groups.values().forEach(group -> group.deployments().stop());
-        groups.values().forEach(group -> group.deployments().awaitStop());
-    }
-
-    private void stopThreads() {
-        clock.stop();
-        timer.shutdownNow();
-        trust.stop();
-        origins.close();
-        disk.close();
-        control.terminate(settings.closeTimeout());
-        state.ifPresent(StateDirectory::close);
-    }
-
-    private void await(String what, CompletableFuture<?> future, Duration timeout) {
-        try {
-            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            LOG.warn("node {} could not {} within {}; stopping anyway", name(), what, Durations.text(timeout));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException e) {
-            LOG.warn("node {} could not {}: {}", name(), what, String.valueOf(e.getCause()));
-        }
+        shutdown.crash();
     }
 
     @Override

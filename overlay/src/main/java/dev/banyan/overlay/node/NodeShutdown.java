@@ -1,0 +1,154 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.mail.MailService;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.member.NodeServices;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
+final class NodeShutdown {
+    /** The time allowed for busy disks. Files that are still open afterwards stay locked for later nodes in the same process. */
+    static final Duration ABANDON_TIME = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
+
+    /** @param groups a live view */
+    record Components(
+            ControlPlane control,
+            Collection<GroupMember> groups,
+            NodeServices services,
+            MailService mail,
+            LinkService links,
+            NodeClock clock,
+            ScheduledExecutorService timer,
+            NodeTrust trust,
+            Optional<StateDirectory> state) {}
+
+    private final NodeSettings settings;
+    private final Components node;
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final CompletableFuture<Done> finished = new CompletableFuture<>();
+    private final CompletionStage<Done> ended = Callbacks.handOver(finished);
+
+    NodeShutdown(NodeSettings settings, Components node) {
+        this.settings = settings;
+        this.node = node;
+    }
+
+    boolean hasBegun() {
+        return stopped.get();
+    }
+
+    /** Completes on a callback thread when the node has stopped. */
+    CompletionStage<Done> ended() {
+        return ended;
+    }
+
+    /**
+     * Leaves the groups and the cluster. If another thread is stopping the node, waits for it.
+     *
+     * @param why the failure that {@link #ended} reports; null if the application closes the node
+     */
+    void close(@Nullable OverlayException why) {
+        if (!stopped.compareAndSet(false, true)) {
+            CompletableFuture<?> byAnother = finished.handle((done, failure) -> done);
+            await(
+                    "finish stopping",
+                    byAnother,
+                    settings.group().longestLeave().plus(settings.closeTimeout().multipliedBy(3)));
+            return;
+        }
+        node.control().beginStop();
+        stopDeployments();
+        // First, so that senders are notified.
+        node.services().hooks().close();
+        await(
+                "leave its groups",
+                CompletableFuture.allOf(node.groups().stream()
+                        .map(group -> group.lifecycle().stop().toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)),
+                settings.group().longestLeave().plus(settings.closeTimeout()));
+        // Transfers that are still running keep their partial files for the next start.
+        await(
+                "release the resources of its transfers",
+                node.services().transfers().abandonAll(),
+                ABANDON_TIME);
+        node.groups().forEach(group -> group.lifecycle().abandon());
+        node.mail().stop();
+        node.links().close();
+        await("leave the cluster", node.control().leave(), settings.closeTimeout());
+        stopThreads();
+        if (why == null) {
+            finished.complete(Done.getInstance());
+        } else {
+            finished.completeExceptionally(why);
+        }
+    }
+
+    /** Stops without notifying other nodes. */
+    void crash() {
+
+        if (!stopped.compareAndSet(false, true)) {
+            return;
+        }
+        node.groups().forEach(GroupMember::cut);
+        node.control().beginStop();
+        stopDeployments();
+        node.services().hooks().abandon();
+        node.mail().stop();
+        node.links().reset();
+        await(
+                "release the resources of its transfers",
+                node.services().transfers().abandonAll(),
+                ABANDON_TIME);
+        node.groups().forEach(group -> group.lifecycle().abandon());
+        node.links().abort();
+        stopThreads();
+        finished.complete(Done.getInstance());
+    }
+
+    /** Before the hooks stop, so that an interrupted hook does not count as failed. */
+    private void stopDeployments() {
+        node.groups().forEach(group -> group.deployments().stop());
+        node.groups().forEach(group -> group.deployments().awaitStop());
+    }
+
+    private void stopThreads() {
+        node.clock().stop();
+        node.timer().shutdownNow();
+        node.trust().stop();
+        node.services().fetch().close();
+        node.services().disk().close();
+        node.control().terminate(settings.closeTimeout());
+        node.state().ifPresent(StateDirectory::close);
+    }
+
+    private void await(String what, CompletableFuture<?> future, Duration timeout) {
+        try {
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            LOG.warn("node {} could not {} within {}; stopping anyway", settings.name(), what, Durations.text(timeout));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            LOG.warn("node {} could not {}: {}", settings.name(), what, String.valueOf(e.getCause()));
+        }
+    }
+}
