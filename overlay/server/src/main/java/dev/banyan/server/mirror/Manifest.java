@@ -81,7 +81,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         } catch (IOException e) {
             throw new GroupException(e);
         }
-        if (!onlyCached) {
+        if (!onlyCached && pull.client().authorizations().areReused()) {
             recordLayers(body);
         }
         pull.exchange()
