@@ -10,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 
 class MessageSizeConverterTest {
     @ParameterizedTest
-    @CsvSource({"100,100", "+100,100", "0,0", "1KiB,1024", "1MiB,1048576"})
+    @CsvSource({"100,100", "+100,100", "0,0", "100B,100", "2 KiB,2048", "1KiB,1024", "1MiB,1048576"})
     void takesBytesAndUnits(String text, int bytes) {
         assertThat(new MessageSizeConverter().convert(text)).isEqualTo(bytes);
     }
