@@ -46,10 +46,8 @@
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
     <!-- Most test JVMs end before the optimizing compiler pays off. -->
     <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
-    <!-- Error Prone's error-level checks and its most frequent warnings. All warnings triple the compile time, and run in the profile "long". -->
-    <banyan.lint>-XepDisableAllWarnings -Xep:FutureReturnValueIgnored -Xep:OperatorPrecedence -Xep:MissingSummary -Xep:LongDoubleConversion -Xep:NonApiType -Xep:InvalidInlineTag -Xep:UnusedMethod -Xep:UnusedVariable</banyan.lint>
-    <!-- Only the profile "long" runs Error Prone on the tests. -->
-    <banyan.lint.tests>-proc:none</banyan.lint.tests>
+    <!-- Only the profile "long" checks the format. -->
+    <banyan.format.phase>none</banyan.format.phase>
     <banyan.long>false</banyan.long>
     <banyan.test.quiet>true</banyan.test.quiet>
     <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
@@ -462,7 +460,7 @@
       </properties>
     </profile>
 
-    <!-- Static checks and Javadoc; active in every build except quick ones. -->
+    <!-- Dependency checks and Javadoc; active in every build except quick ones. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -539,43 +537,6 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs>
-                <arg>${banyan.javac.concat}</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${banyan.lint} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.self="override">
-                    <arg>${banyan.javac.concat}</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>${banyan.lint.tests}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -601,7 +562,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>verify</phase>
+                <phase>${banyan.format.phase}</phase>
               </execution>
             </executions>
           </plugin>
@@ -618,16 +579,56 @@
         <banyan.jvm.args>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</banyan.jvm.args>
       </properties>
     </profile>
-    <!-- Adds the slow tests, the full number of seeds and all of Error Prone's checks: mvn verify -Plong -->
+    <!-- Adds the slow tests, the full number of seeds and the static checks: mvn verify -Plong -->
     <profile>
       <id>long</id>
       <properties>
         <banyan.excluded.tests>extended</banyan.excluded.tests>
-        <banyan.lint />
-        <!-- Tests pass null on purpose and initialize fields late, so NullAway is off for them. -->
-        <banyan.lint.tests>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</banyan.lint.tests>
+        <banyan.format.phase>verify</banyan.format.phase>
         <banyan.long>true</banyan.long>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs>
+                <arg>${banyan.javac.concat}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>${banyan.javac.concat}</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- Tests pass null on purpose and initialize fields late, so NullAway is off for them. -->
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The build of the launcher and of whoever only wants the library: neither tests nor checks, all output below
          -Dbanyan.quick=DIRECTORY, so that it touches no other build. -->
