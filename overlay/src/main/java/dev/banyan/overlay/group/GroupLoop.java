@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
@@ -9,7 +10,6 @@ import dev.banyan.overlay.group.core.LiveFeed;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.link.Alarm;
-import dev.banyan.overlay.link.BufferPools;
 import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.OfferedLink;

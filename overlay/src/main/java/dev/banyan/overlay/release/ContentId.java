@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,7 +46,7 @@ final class ContentId {
 
     /** Appends a range, whose end is exclusive. */
     void add(ManifestReader.Bytes source, long from, long to) throws IOException {
-        ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer((int) Math.min(BUFFER_BYTES, to - from));
+        ByteBuf buffer = BufferPools.FILES.directBuffer((int) Math.min(BUFFER_BYTES, to - from));
         try {
             for (long at = from; at < to; at += BUFFER_BYTES) {
                 source.read(at, (int) Math.min(BUFFER_BYTES, to - at), buffer.clear());

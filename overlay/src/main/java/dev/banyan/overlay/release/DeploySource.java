@@ -1,6 +1,7 @@
 package dev.banyan.overlay.release;
 
 import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -18,7 +19,6 @@ import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -193,7 +193,7 @@ public final class DeploySource implements Closeable {
     }
 
     private void write(TransferHeader header, DirectoryCopy copy) throws IOException {
-        ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(header.chunkBytes());
+        ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
             for (int index = 0; index < header.chunkCount(); index++) {
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());

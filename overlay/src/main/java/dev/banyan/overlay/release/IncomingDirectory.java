@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -11,7 +12,6 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -186,7 +186,7 @@ final class IncomingDirectory implements DirectoryCopy {
      */
     private void moveContents(ManifestIndex known) throws IOException {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
-        ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(header.chunkBytes(), header.chunkBytes());
+        ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {
             for (int last = inStream.length() - 1; last >= 0; ) {
                 int first = Math.max(0, last + 1 - step);
@@ -206,7 +206,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private boolean isManifestVerified() throws IOException {
         MessageDigest digest = Sha256.create();
-        ByteBuf part = PooledByteBufAllocator.DEFAULT.heapBuffer(PART_BYTES, PART_BYTES);
+        ByteBuf part = BufferPools.FILES.heapBuffer(PART_BYTES, PART_BYTES);
         try {
             for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {
                 int length = (int) Math.min(PART_BYTES, release.manifestBytes() - at);
@@ -247,7 +247,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /** The paths in the manifest were checked: it must not become another one. */
     private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
-        ByteBuf known = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+        ByteBuf known = BufferPools.FILES.directBuffer(length, length);
         try {
             stream.read(position, length, known);
             if (!known.equals(bytes)) {

@@ -1,8 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * a while, too: whatever wakes a node costs it, and each of those below it, more than the messages. Not thread-safe.
  */
 final class Outbox {
-    private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
     /**
      * Where the log takes a batch later than this after it was handed over, processors are busy, and fewer wake-ups save more delay than
@@ -89,7 +87,8 @@ final class Outbox {
         ByteBuf into = batch;
         if (into == null) {
             // What is alone needs no room for others.
-            into = ALLOCATOR.directBuffer(isIdle() ? message.bytes() : Math.max(batchBytes, message.bytes()));
+            int capacity = isIdle() ? message.bytes() : Math.max(batchBytes, message.bytes());
+            into = BufferPools.forMessage(capacity).directBuffer(capacity);
             batch = into;
         }
         message.write(into, micros);

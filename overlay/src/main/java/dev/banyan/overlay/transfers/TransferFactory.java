@@ -1,5 +1,6 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.HotBudget;
 import dev.banyan.overlay.bulk.TransferListener;
@@ -13,7 +14,6 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.Pacer;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.time.InstantSource;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class TransferFactory {
                 nanoClock,
                 links.pacer(loop, 0),
                 sourceLimit,
-                PooledByteBufAllocator.DEFAULT,
+                BufferPools.FILES,
                 FileOpener.SYSTEM,
                 cleaner,
                 directories,

@@ -21,6 +21,9 @@ class PackageDirectionTest {
     /** Every package may use it. */
     private static final String DIGEST = "overlay.digest";
 
+    /** Every package that uses Netty may use it. */
+    private static final String BUFFER = "overlay.buffer";
+
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
@@ -96,6 +99,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of("overlay.security", "tree.config"),
                 Part.of(DIGEST),
+                Part.of(BUFFER),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of(
                         "overlay.link..",
@@ -543,6 +547,7 @@ class PackageDirectionTest {
                 .should()
                 .onlyDependOnClassesThat(foreign()
                         .or(residesIn(DIGEST))
+                        .or(residesIn(BUFFER))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)

@@ -1,4 +1,4 @@
-package dev.banyan.overlay.link;
+package dev.banyan.overlay.buffer;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -15,7 +15,7 @@ public final class BufferPools {
     private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
 
     /**
-     * For stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
+     * For publishers, stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
      * 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
     public static final ByteBufAllocator MESSAGES = new PooledByteBufAllocator(
@@ -28,7 +28,7 @@ public final class BufferPools {
             PooledByteBufAllocator.defaultNormalCacheSize(),
             PooledByteBufAllocator.defaultUseCacheForAllThreads());
 
-    /** For the chunks of files, and other large buffers. Packages that do not depend on links use it under Netty's name. */
+    /** For the chunks of files, and other large buffers. */
     public static final ByteBufAllocator FILES = PooledByteBufAllocator.DEFAULT;
 
     private BufferPools() {}
