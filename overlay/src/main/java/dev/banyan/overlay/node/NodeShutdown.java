@@ -104,7 +104,6 @@ final class NodeShutdown {
 
     /** Stops without notifying other nodes. */
     void crash() {
-
         if (!stopped.compareAndSet(false, true)) {
             return;
         }

@@ -11,7 +11,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPublicKey;
 import java.util.List;
@@ -23,6 +25,15 @@ final class Credentials {
     private static final List<String> PROTOCOLS = List.of("TLSv1.3");
     /** What processors have instructions for. Only the JDK has to be told. */
     private static final List<String> CIPHERS = List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
+
+    /**
+     * Netty passes the key through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
+     * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.
+     */
+    private static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
+                    && Security.getAlgorithms("KeyStore").contains("JKS")
+            ? "JKS"
+            : KeyStore.getDefaultType();
 
     private final Section security;
     private final SecuritySettings.Files files;
@@ -129,7 +140,10 @@ final class Credentials {
     }
 
     private SslContextBuilder common(SslContextBuilder builder, SslProvider provider) {
-        builder.sslProvider(provider).trustManager(trusted).protocols(PROTOCOLS);
+        builder.sslProvider(provider)
+                .keyStoreType(KEY_STORE_TYPE)
+                .trustManager(trusted)
+                .protocols(PROTOCOLS);
         return provider == SslProvider.JDK ? builder.ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE) : builder;
     }
 }
