@@ -400,7 +400,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC ${banyan.jvm.args}</argLine>
+          <!-- With the default metaspace size, class loading causes several full collections in each JVM. -->
+          <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC -XX:MetaspaceSize=256m ${banyan.jvm.args}</argLine>
           <excludedGroups>${banyan.excluded.tests}</excludedGroups>
           <forkCount>2</forkCount>
           <!-- Tests provoke warnings on purpose. Their output is in target/surefire-reports. -->

@@ -22,6 +22,7 @@ public final class CommandProcess implements AutoCloseable {
 
     private static final List<String> QUICK_START = List.of(
             "-XX:+UseSerialGC",
+            "-XX:MetaspaceSize=128m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote",

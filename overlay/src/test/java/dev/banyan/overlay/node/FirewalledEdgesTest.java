@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.banyan.overlay.FileAssertions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ class FirewalledEdgesTest {
             Path copy = directory.resolve(member).resolve(file.getFileName());
             if (!member.equals(FirewalledNodes.SOURCE)) {
                 await().until(() -> Files.exists(copy));
-                assertThat(copy).hasSameBinaryContentAs(file);
+                FileAssertions.assertSameContent(copy, file);
             }
         }
     }

@@ -4,6 +4,7 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.FileAssertions;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.Overlay;
@@ -264,7 +265,7 @@ public final class Nodes implements AutoCloseable {
         /** The file is there, whole, at each of these. */
         void assertReceived(Path file, String... members) {
             for (String member : members) {
-                assertThat(target(member).resolve(file.getFileName())).hasSameBinaryContentAs(file);
+                FileAssertions.assertSameContent(target(member).resolve(file.getFileName()), file);
             }
         }
     }

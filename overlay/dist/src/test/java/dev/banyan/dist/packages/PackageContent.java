@@ -2,6 +2,7 @@ package dev.banyan.dist.packages;
 
 import dev.banyan.overlay.Repository;
 import dev.banyan.overlay.status.BuildVersion;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,8 @@ record PackageContent(Map<String, Item> items) {
 
     private static PackageContent read(InputStream compressed) throws IOException {
         Map<String, Item> items = new TreeMap<>();
-        TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(compressed));
+        TarArchiveInputStream tar = new TarArchiveInputStream(
+                new BufferedInputStream(new GZIPInputStream(new BufferedInputStream(compressed))));
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             byte[] content = entry.isFile() && entry.getSize() <= TEXT_BYTES_MAX ? tar.readAllBytes() : new byte[0];
             items.put(

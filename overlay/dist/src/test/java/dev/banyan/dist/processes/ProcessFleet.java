@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.FileAssertions;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -196,7 +197,7 @@ final class ProcessFleet implements AutoCloseable {
     /** The same where the node does not see its directory as this process does. */
     static void awaitFile(NodeProcess node, Path copy, Path original) {
         await(node.name + " has " + original.getFileName()).until(() -> Files.exists(copy));
-        assertThat(copy).hasSameBinaryContentAs(original);
+        FileAssertions.assertSameContent(copy, original);
     }
 
     @Override
