@@ -2,9 +2,9 @@ package dev.banyan.sim;
 
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.group.core.StreamHost;
-import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LivenessSettings;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.live.core.StreamHost;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachMessage;

@@ -13,7 +13,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.SimEffect;

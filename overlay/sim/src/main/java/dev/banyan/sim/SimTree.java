@@ -6,7 +6,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.group.core.TreeBacklog;
-import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;

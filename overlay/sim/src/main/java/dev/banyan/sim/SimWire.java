@@ -2,8 +2,8 @@ package dev.banyan.sim;
 
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.link.Frame;
-import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.live.LiveCodec;
 import dev.banyan.overlay.live.LiveFrameSize;
 import dev.banyan.overlay.live.core.LiveFrame;

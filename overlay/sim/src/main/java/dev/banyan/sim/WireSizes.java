@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 

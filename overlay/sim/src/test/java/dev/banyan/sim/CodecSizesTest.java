@@ -6,7 +6,7 @@ import dev.banyan.overlay.bulk.TransferSchema;
 import dev.banyan.overlay.bulk.coordinator.TransferLimit;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.link.LinkKind;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.Presence;

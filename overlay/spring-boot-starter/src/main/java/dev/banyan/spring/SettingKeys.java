@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.tree.config.ApplicationLoader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

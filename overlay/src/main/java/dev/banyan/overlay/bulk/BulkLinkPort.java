@@ -1,11 +1,11 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
-import dev.banyan.overlay.link.LinkReason;
-import dev.banyan.overlay.link.Pacer;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;

@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.link.Alarm;
+import dev.banyan.overlay.link.pacing.Alarm;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;

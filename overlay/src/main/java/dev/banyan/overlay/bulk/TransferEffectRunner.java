@@ -4,7 +4,7 @@ import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.Link;
-import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.frame.LinkReason;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,7 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.release.DeployedName;
-import dev.banyan.overlay.release.ReceiveStorage;
+import dev.banyan.overlay.release.receive.ReceiveStorage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +33,7 @@ record DeployContext(
     }
 
     Optional<DeployedName> versionsOf(String name) {
-        return directory().map(directory -> storage.directories().deployed(directory, name));
+        return directory().map(directory -> new DeployedName(storage.directories(), directory, name));
     }
 
     Ledger trusted(String name) {

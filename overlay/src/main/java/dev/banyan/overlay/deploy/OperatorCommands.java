@@ -14,7 +14,6 @@ import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.WavePlanner;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.release.DeploySource;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.nio.file.Path;

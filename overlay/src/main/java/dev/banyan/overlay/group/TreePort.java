@@ -2,11 +2,11 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.group.core.TreeBacklog;
-import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
-import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,16 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameEncoder;
+import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.HttpHint;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.link.handshake.HandshakeException;
+import dev.banyan.overlay.link.handshake.Hello;
+import dev.banyan.overlay.link.handshake.Redirect;
+import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;

@@ -1,5 +1,14 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.emulation.DelayLine;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameDecoder;
+import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.link.handshake.HandshakeException;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;

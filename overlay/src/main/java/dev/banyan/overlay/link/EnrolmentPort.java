@@ -1,18 +1,19 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.FrameRules;
 import io.netty.handler.ssl.SslContext;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Serves machines that have no valid certificate, on the link port. They select it by the TLS server name, send one frame of type {@link
- * FrameTypes#HELLO}, and receive one of type {@link FrameTypes#WELCOME}. Their connections count as pending handshakes throughout.
+ * FrameTypes#HELLO}, and receive one of type {@code FrameTypes.WELCOME}. Their connections count as pending handshakes throughout.
  */
 public interface EnrolmentPort {
     /** The TLS server name (SNI). RFC 2606 reserves its domain. */
     String SERVER_NAME = "enrol.banyan.invalid";
 
     /** Maximum length of a request in bytes. */
-    int REQUEST_BYTES_MAX = 16_384;
+    int REQUEST_BYTES_MAX = FrameRules.ENROLMENT_LIMIT;
 
     /** The server's TLS context, which requires no client certificate. Any thread. */
     SslContext context();

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.frame.Texts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

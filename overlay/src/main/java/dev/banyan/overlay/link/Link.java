@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -51,7 +53,7 @@ public interface Link {
      * Sends one frame whose payload lies in several buffers, as {@link #send(int, ByteBuf)} does. The buffers belong to the link from now on,
      * also when it throws.
      *
-     * @param head the begin of the payload, in a buffer made by {@link Frame#begin}; may be empty, or all
+     * @param head the begin of the payload, in a buffer made by {@code Frame.begin}; may be empty, or all
      * @param rest what follows, in order; not copied
      * @throws IllegalArgumentException also if there is no room for a header in front of {@code head}
      */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.LinkReason;
 import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.Redirect;
 import java.util.List;
 
 /**

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.pacing.Pacer;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;

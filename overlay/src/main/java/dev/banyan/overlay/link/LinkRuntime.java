@@ -1,6 +1,11 @@
 package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.admission.PendingConnections;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.Identity;
+import dev.banyan.overlay.link.pacing.DownLimit;
+import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;

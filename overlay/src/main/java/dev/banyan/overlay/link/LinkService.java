@@ -1,5 +1,16 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.FrameEncoder;
+import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.link.handshake.Hello;
+import dev.banyan.overlay.link.handshake.Identity;
+import dev.banyan.overlay.link.pacing.DownLimit;
+import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;

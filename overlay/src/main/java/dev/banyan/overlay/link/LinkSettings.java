@@ -1,6 +1,7 @@
 package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.admission.PendingConnections;
+import dev.banyan.overlay.link.frame.FrameRules;
 import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
@@ -49,7 +50,8 @@ public record LinkSettings(
         Duration upBurst,
         long downLimitBitsPerSecond,
         long emulationBufferBytes,
-        LivenessSettings liveness) {
+        LivenessSettings liveness)
+        implements FrameRules.Limits {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int EDGE_HANDSHAKES = 40;
@@ -111,7 +113,8 @@ public record LinkSettings(
     }
 
     /** Longest payload of the frames that carry what a link is for. */
-    int dataFrameLimit(boolean bulk) {
+    @Override
+    public int dataFrameLimit(boolean bulk) {
         return bulk ? chunkFrameLimit : streamFrameLimit;
     }
 

@@ -1,5 +1,9 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.link.handshake.Hello;
+import dev.banyan.overlay.link.handshake.Redirect;
 import java.util.List;
 
 /** A link that a peer dialled and that waits for an answer. The first answer counts. Every method from any thread. */
@@ -22,5 +26,5 @@ public interface OfferedLink {
     void refuse(LinkReason reason, String text, List<Redirect> redirects);
 
     /** Most redirects in a refusal. */
-    int MAX_REDIRECTS = 16;
+    int MAX_REDIRECTS = HandshakeCodec.MAX_REDIRECTS;
 }

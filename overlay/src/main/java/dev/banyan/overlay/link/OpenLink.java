@@ -1,6 +1,15 @@
 package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameEncoder;
+import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeException;
+import dev.banyan.overlay.link.pacing.Alarm;
+import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;

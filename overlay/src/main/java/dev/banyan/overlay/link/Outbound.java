@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.pacing.Pacer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

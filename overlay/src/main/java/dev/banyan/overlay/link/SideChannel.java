@@ -2,10 +2,10 @@ package dev.banyan.overlay.link;
 
 /** A node-wide protocol that runs on all tree and mail links of version 5 or later. Called on the link's event loop; must not block. */
 public interface SideChannel {
-    /** A link has opened. Frames of type {@link FrameTypes#SIDE} may be sent on it. */
+    /** A link has opened. Frames of type {@code FrameTypes.SIDE} may be sent on it. */
     void opened(Link link);
 
-    /** A frame of type {@link FrameTypes#SIDE} has arrived. */
+    /** A frame of type {@code FrameTypes.SIDE} has arrived. */
     void received(Link link, byte[] payload);
 
     /** A link that had opened has ended. */

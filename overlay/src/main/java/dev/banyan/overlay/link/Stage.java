@@ -1,5 +1,8 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkReason;
+
 /** What a connection is doing now: shaking hands, open, or closing. Called on the event loop of the connection. */
 interface Stage {
     /** A frame that the rules of the moment allow; the stage releases it. */

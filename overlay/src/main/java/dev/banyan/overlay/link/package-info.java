@@ -1,8 +1,8 @@
 /**
  * Bytes on the wire between two nodes: frames, the handshake, liveness, and the limits that keep a peer from doing harm.
  *
- * <p>A link is one TCP connection. The dialler says {@link dev.banyan.overlay.link.Hello}; the acceptor answers with a
- * welcome or a refusal; from then on both sides send {@link dev.banyan.overlay.link.Frame}s whose types and payloads
+ * <p>A link is one TCP connection. The dialler says {@link dev.banyan.overlay.link.handshake.Hello}; the acceptor answers with a
+ * welcome or a refusal; from then on both sides send {@link dev.banyan.overlay.link.frame.Frame}s whose types and payloads
  * above the link layer are opaque here.
  *
  * <p>Flows in: dials, answers to offered links, payloads to send. Flows out: offered links, received frames, round trip

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.group.core.StreamHost;
-import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.live.core.StreamHost;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.List;

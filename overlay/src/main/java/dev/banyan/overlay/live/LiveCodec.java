@@ -1,7 +1,7 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.link.Frame;
-import dev.banyan.overlay.link.FrameTypes;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.live.core.LiveFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

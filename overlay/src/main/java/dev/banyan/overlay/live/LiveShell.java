@@ -1,18 +1,18 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.group.core.LiveFeed;
-import dev.banyan.overlay.group.core.StreamHost;
-import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkLoops;
-import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.live.core.LiveCore;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.live.core.LiveFeed;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.live.core.LiveUse;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.StreamHost;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.TopicFilter;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.group.core.LiveFeed;
+import dev.banyan.overlay.live.core.LiveFeed;
 import org.jspecify.annotations.Nullable;
 
 /** The group to which the live streams belong, as their shell needs it. On the group's event loop only. */

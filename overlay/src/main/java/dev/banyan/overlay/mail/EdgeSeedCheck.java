@@ -1,8 +1,8 @@
 package dev.banyan.overlay.mail;
 
 import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.membership.SeedCheck.Outcome;
 import dev.banyan.overlay.membership.SeedCheck.Seen;
 import dev.banyan.overlay.seed.core.SeedMessage;

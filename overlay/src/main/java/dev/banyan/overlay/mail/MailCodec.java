@@ -1,6 +1,6 @@
 package dev.banyan.overlay.mail;
 
-import dev.banyan.overlay.link.FrameTypes;
+import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.actor.MessageSchema;

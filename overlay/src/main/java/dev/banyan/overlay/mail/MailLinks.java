@@ -1,15 +1,15 @@
 package dev.banyan.overlay.mail;
 
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.link.Alarm;
-import dev.banyan.overlay.link.Frame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkListener;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.mail.core.MailPool;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;

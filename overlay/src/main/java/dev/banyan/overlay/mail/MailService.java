@@ -1,10 +1,10 @@
 package dev.banyan.overlay.mail;
 
-import dev.banyan.overlay.link.Alarm;
 import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.seed.core.SeedAddress;

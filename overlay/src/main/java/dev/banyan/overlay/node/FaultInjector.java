@@ -2,7 +2,7 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.link.EmulatedNetwork;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -3,6 +3,7 @@ package dev.banyan.overlay.node;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.Renewal;
 import dev.banyan.overlay.link.EnrolmentPort;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;

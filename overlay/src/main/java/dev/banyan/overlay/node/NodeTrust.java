@@ -12,6 +12,8 @@ import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.control.StateDirectory;
 import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.RecordSignatures;

@@ -11,6 +11,8 @@ import dev.banyan.overlay.fetch.ServedBytes;
 import dev.banyan.overlay.link.LinkCounters;
 import dev.banyan.overlay.link.LoopStalls;
 import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.time.RunningClock;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.Expiry;
 import dev.banyan.overlay.security.NodeTls;

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
+import dev.banyan.overlay.node.time.NodeTimer;
 import java.io.Closeable;
 import java.util.HashSet;
 import java.util.List;

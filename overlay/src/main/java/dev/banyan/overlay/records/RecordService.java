@@ -1,11 +1,11 @@
 package dev.banyan.overlay.records;
 
-import dev.banyan.overlay.link.FrameTypes;
 import dev.banyan.overlay.link.Link;
-import dev.banyan.overlay.link.LinkKind;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.SideChannel;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordCore;
 import dev.banyan.overlay.records.core.RecordId;

@@ -3,6 +3,7 @@ package dev.banyan.overlay.release;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.release.core.RollbackPlan;
+import dev.banyan.overlay.release.scan.SentDirectory;
 import java.util.List;
 
 /** Starts the transfers that rollbacks and deployments need. Any thread. */

@@ -1,9 +1,8 @@
 /**
- * Receives files and directories in order, and keeps the versions of directories. A directory travels as one stream: a manifest of names,
- * modes, times and links, followed by the contents of all files in the same order.
+ * The operations on releases that involve several members: listing versions, ordering releases, and rollbacks.
  *
- * <p>In: a directory to send, chunks of its stream in any order, and requests to list or roll back versions. Out: the stream, or the directory
- * with its previous versions. Not here: the choice of chunks and peers, and links. File access blocks and runs on the disk pool.
+ * <p>In: requests of the application and of other members. Out: answers and transfers. Not here: scanning, receiving and storing directories,
+ * which the subpackages do, and deployments.
  */
 @NullMarked
 package dev.banyan.overlay.release;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
-import dev.banyan.overlay.release.ReceiveCompletion;
+import dev.banyan.overlay.release.receive.ReceiveCompletion;
 import dev.banyan.overlay.signing.SourcePolicy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

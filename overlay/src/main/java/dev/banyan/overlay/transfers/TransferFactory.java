@@ -13,7 +13,7 @@ import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.link.Pacer;
+import dev.banyan.overlay.link.pacing.Pacer;
 import io.netty.channel.EventLoop;
 import java.time.InstantSource;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
-import dev.banyan.overlay.link.Frame;
+import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;

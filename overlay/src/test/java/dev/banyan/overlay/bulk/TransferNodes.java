@@ -4,8 +4,8 @@ import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.link.EmulatedNetwork;
 import dev.banyan.overlay.link.LeakWatch;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

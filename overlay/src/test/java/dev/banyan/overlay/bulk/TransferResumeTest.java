@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.ForwardingChannel;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.link.EmulatedNetwork;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.link.TestLinks.Node;
 import dev.banyan.overlay.link.TestLinks.Recorder;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -5,6 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.link.TestLinks.Node;
 import dev.banyan.overlay.link.TestLinks.Recorder;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.link.handshake.HandshakeException;
+import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.link.TestLinks.Node;
 import dev.banyan.overlay.link.TestLinks.Recorder;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.TestAuthority;

@@ -7,6 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.link.TestLinks.Node;
 import dev.banyan.overlay.link.TestLinks.Recorder;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.pacing.Pacer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package dev.banyan.overlay.link;
 
 import static dev.banyan.overlay.Patience.SOON;
 
+import dev.banyan.overlay.link.frame.FrameEncoder;
+import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.link.handshake.HandshakeCodec;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;

@@ -3,6 +3,10 @@ package dev.banyan.overlay.link;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.handshake.Identity;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
@@ -18,14 +22,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes and listeners for tests of this package. */
-final class TestLinks {
+public final class TestLinks {
     /** Settings with which nobody pings, for tests that count bytes. */
     static final String NO_PINGS = "liveness { ping-after = 5m, ping-every = 5m, suspect-after = 6m, dead-after = 7m }";
 
     private TestLinks() {}
 
     /** The defaults with changes on top, written as HOCON relative to {@code banyan.link}. */
-    static LinkSettings settings(String changes) {
+    public static LinkSettings settings(String changes) {
         return LinkSettings.from(Section.at(
                 ConfigFactory.parseString("banyan.link {\n" + changes + "\n}")
                         .withFallback(ConfigFactory.defaultReference())

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.config.Exposure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

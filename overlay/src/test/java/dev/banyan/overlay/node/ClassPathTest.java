@@ -11,6 +11,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Repository;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.node.control.Dependencies;
 import dev.banyan.overlay.security.TestAuthority;
 import java.io.File;
 import java.io.IOException;

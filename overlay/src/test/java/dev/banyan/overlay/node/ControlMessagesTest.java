@@ -14,6 +14,8 @@ import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.core.ClusterSize;
 import dev.banyan.overlay.membership.core.CoreGreeting;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.tree.actor.Damage;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.UnknownMail;

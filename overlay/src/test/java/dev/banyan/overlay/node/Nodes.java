@@ -126,7 +126,7 @@ public final class Nodes implements AutoCloseable {
         return party;
     }
 
-    static Group joined(String who, CompletionStage<Group> joining) {
+    public static Group joined(String who, CompletionStage<Group> joining) {
         try {
             return joining.toCompletableFuture().get(SOON.toSeconds(), TimeUnit.SECONDS);
         } catch (Exception e) {

@@ -9,6 +9,8 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.membership.Membership;
 import dev.banyan.overlay.membership.VersionCheck;
 import dev.banyan.overlay.membership.core.ClusterSize;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;

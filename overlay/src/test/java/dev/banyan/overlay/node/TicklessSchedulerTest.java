@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.node.time.NodeTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

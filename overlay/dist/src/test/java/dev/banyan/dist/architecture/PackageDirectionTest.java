@@ -21,9 +21,6 @@ class PackageDirectionTest {
     /** Every package may use it. */
     private static final String DIGEST = "overlay.digest";
 
-    /** Every package that uses Netty may use it. */
-    private static final String BUFFER = "overlay.buffer";
-
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
@@ -92,6 +89,9 @@ class PackageDirectionTest {
                         "overlay.mail",
                         "overlay.group",
                         "overlay.link",
+                        "overlay.link.frame",
+                        "overlay.link.handshake",
+                        "overlay.link.pacing",
                         "overlay.mail.core",
                         "overlay.membership..",
                         "overlay.seed.core",
@@ -99,16 +99,24 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of("overlay.security", "tree.config"),
                 Part.of(DIGEST),
-                Part.of(BUFFER),
+                Part.of("overlay.buffer"),
                 Part.of("overlay.admission", "tree.config"),
+                Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),
+                Part.of("overlay.link.frame", "tree.protocol"),
+                Part.of("overlay.link.handshake", "overlay.link.frame", "tree.protocol"),
+                Part.of("overlay.link.pacing", "tree.protocol"),
                 Part.of(
-                        "overlay.link..",
+                        "overlay.link",
                         "overlay.admission",
+                        "overlay.buffer",
+                        "overlay.link.emulation",
+                        "overlay.link.frame",
+                        "overlay.link.handshake",
+                        "overlay.link.pacing",
                         "overlay.security",
-                        "tree.protocol",
+                        "tree.config",
                         "tree.latency",
-                        "tree.table",
-                        "tree.config"),
+                        "tree.protocol"),
                 Part.of("overlay.bulk.transfer", "tree.protocol", "tree.config"),
                 Part.of("overlay.bulk.plan", "overlay.bulk.transfer", "tree.protocol", "tree.forest"),
                 Part.of(
@@ -150,10 +158,19 @@ class PackageDirectionTest {
                         "overlay.records",
                         "overlay.group",
                         "overlay.link",
+                        "overlay.link.frame",
+                        "overlay.link.handshake",
                         "overlay.records.core",
                         "overlay.security",
                         "tree.protocol"),
-                Part.of("overlay.enrol", "overlay", "overlay.group", "overlay.link", "overlay.security", "tree.config"),
+                Part.of(
+                        "overlay.enrol",
+                        "overlay",
+                        "overlay.group",
+                        "overlay.link",
+                        "overlay.link.frame",
+                        "overlay.security",
+                        "tree.config"),
                 Part.of(
                         "overlay.signing",
                         "overlay.bulk",
@@ -167,6 +184,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.deploy",
                         "overlay",
+                        "overlay.buffer",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.deploy.core",
@@ -180,19 +198,43 @@ class PackageDirectionTest {
                         "tree.config",
                         "tree.protocol"),
                 Part.of("overlay.release.core", "overlay.bulk.transfer"),
+                Part.of("overlay.release.manifest", "overlay.bulk.disk", "overlay.bulk.transfer"),
+                Part.of(
+                        "overlay.release.receive",
+                        "overlay.buffer",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.hook",
+                        "overlay.release.core",
+                        "overlay.release.manifest",
+                        "overlay.release.scan",
+                        "overlay.release.store",
+                        "overlay.signing",
+                        "tree.protocol"),
+                Part.of(
+                        "overlay.release.scan",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.release.manifest",
+                        "overlay.signing"),
+                Part.of(
+                        "overlay.release.store",
+                        "overlay.buffer",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.release.core",
+                        "overlay.release.manifest"),
                 Part.of(
                         "overlay.release",
                         "overlay",
                         "overlay.bulk.coordinator",
-                        "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.group",
-                        "overlay.deploy.core",
-                        "overlay.hook",
                         "overlay.release.core",
-                        "overlay.signing",
+                        "overlay.release.receive",
+                        "overlay.release.scan",
+                        "overlay.release.store",
                         "overlay.state",
-                        "tree.config",
                         "tree.protocol"),
                 Part.of("overlay.hook", "overlay.bulk.disk", "overlay.bulk.transfer", "tree.config", "tree.protocol"),
                 Part.of(
@@ -209,6 +251,7 @@ class PackageDirectionTest {
                         "overlay.group",
                         "tree.site",
                         "overlay",
+                        "overlay.buffer",
                         "overlay.bulk",
                         "overlay.bulk.coordinator",
                         "overlay.bulk.transfer",
@@ -246,6 +289,7 @@ class PackageDirectionTest {
                         "overlay.membership",
                         "overlay.recipients",
                         "overlay.release",
+                        "overlay.release.receive",
                         "overlay.signing",
                         "overlay.state",
                         "overlay.state.core",
@@ -255,6 +299,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.transfers",
                         "overlay",
+                        "overlay.buffer",
                         "overlay.listener",
                         "overlay.bulk..",
                         "overlay.group",
@@ -282,7 +327,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.live",
-                        "overlay.group.core",
+                        "overlay.buffer",
                         "overlay.live.core",
                         "overlay.link..",
                         "tree.protocol",
@@ -307,6 +352,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.topic",
                         "overlay",
+                        "overlay.buffer",
                         "overlay.listener",
                         "overlay.live",
                         "overlay.live.core",
@@ -347,18 +393,61 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of("server.tracing", "overlay", "tree.config"),
                 Part.of("overlay.status", "overlay"),
+                Part.of(
+                        "overlay.node.config",
+                        "overlay",
+                        "overlay.bulk",
+                        "overlay.bulk.disk",
+                        "overlay.bulk.transfer",
+                        "overlay.deploy",
+                        "overlay.enrol",
+                        "overlay.fetch.origin",
+                        "overlay.group",
+                        "overlay.hook",
+                        "overlay.link",
+                        "overlay.link.emulation",
+                        "overlay.membership",
+                        "overlay.membership.core",
+                        "overlay.security",
+                        "overlay.signing",
+                        "overlay.status",
+                        "overlay.transfers",
+                        "tree.config",
+                        "tree.protocol"),
+                Part.of(
+                        "overlay.node.control",
+                        "overlay",
+                        "overlay.admission",
+                        "overlay.group",
+                        "overlay.group.events",
+                        "overlay.link",
+                        "overlay.link.emulation",
+                        "overlay.link.handshake",
+                        "overlay.mail",
+                        "overlay.member",
+                        "overlay.membership",
+                        "overlay.membership.core",
+                        "overlay.node.config",
+                        "overlay.security",
+                        "overlay.seed.core",
+                        "overlay.status",
+                        "tree.actor",
+                        "tree.config",
+                        "tree.protocol"),
+                Part.of("overlay.node.time", "overlay.link"),
                 Part.of("overlay.node", "overlay..", "tree.."),
                 Part.of("server.ca", "overlay.records..", "overlay.security", "tree.config"),
                 Part.of(
                         "server.issuer",
-                        "server.ca",
                         "overlay",
                         "overlay.enrol",
                         "overlay.link",
                         "overlay.member",
                         "overlay.node",
+                        "overlay.node.config",
                         "overlay.records..",
                         "overlay.security",
+                        "server.ca",
                         "tree.config"),
                 Part.of(
                         "server.daemon",
@@ -376,7 +465,7 @@ class PackageDirectionTest {
                         "server.issuer",
                         "overlay..",
                         "tree.."),
-                Part.of("server", "server..", "overlay", "overlay.node", "overlay.status"),
+                Part.of("server", "server..", "overlay", "overlay.node.config", "overlay.status"),
                 Part.of("server.cli.text", "tree.config"),
                 Part.of("server.cli", "server.cli.text", "overlay.fetch.origin.core"),
                 Part.of("server.cli.help", "server.cli", "server.cli.text"),
@@ -385,7 +474,7 @@ class PackageDirectionTest {
                         "server.cli",
                         "server.admin.json",
                         "overlay",
-                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.status",
                         "tree.config"),
                 Part.of(
@@ -397,7 +486,7 @@ class PackageDirectionTest {
                         "server.mirror",
                         "overlay",
                         "overlay.fetch..",
-                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.status",
                         "overlay.recipients",
                         "tree.config"),
@@ -425,7 +514,7 @@ class PackageDirectionTest {
                         "overlay.enrol",
                         "overlay.group",
                         "overlay.link",
-                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.records..",
                         "overlay.security",
                         "overlay.status",
@@ -443,7 +532,7 @@ class PackageDirectionTest {
                         "server.cli.inspect",
                         "server.ca",
                         "server.daemon",
-                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.security",
                         "overlay.status"),
                 Part.of(
@@ -466,7 +555,7 @@ class PackageDirectionTest {
                         "overlay",
                         "tree.config",
                         "overlay.fetch.origin.core",
-                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.release.core"),
                 Part.of(
                         "server.cli.download",
@@ -480,7 +569,7 @@ class PackageDirectionTest {
                         "server.cli.transfer",
                         "server.mirror",
                         "overlay.fetch..",
-                        "overlay.node"),
+                        "overlay.node.config"),
                 Part.of(
                         "server.cli.messaging",
                         "server.cli",
@@ -495,24 +584,25 @@ class PackageDirectionTest {
                 // Observes nodes through their counters, and standalone ones through the client of the commands.
                 Part.of(
                         "bench.fleet",
+                        "bench.distribute",
+                        "bench.live",
+                        "bench.live.node",
+                        "bench.simulate",
+                        "bench.simulate.report",
                         "overlay",
-                        "overlay.node",
-                        "overlay.member",
                         "overlay.group",
                         "overlay.link",
+                        "overlay.member",
+                        "overlay.node",
+                        "overlay.node.config",
                         "overlay.security",
                         "overlay.status",
+                        "server.admin.json",
                         "server.ca",
                         "server.cli",
                         "server.cli.client",
                         "server.cli.text",
-                        "server.admin.json",
-                        "tree.config",
-                        "bench.live",
-                        "bench.live.node",
-                        "bench.distribute",
-                        "bench.simulate",
-                        "bench.simulate.report"),
+                        "tree.config"),
                 Part.of(
                         "bench.simulate",
                         "sim",
@@ -547,10 +637,27 @@ class PackageDirectionTest {
                 .should()
                 .onlyDependOnClassesThat(foreign()
                         .or(residesIn(DIGEST))
-                        .or(residesIn(BUFFER))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)
+                .check(PRODUCT);
+    }
+
+    @Test
+    void releasesDoNotDependOnDeployments() {
+        noClasses()
+                .that(residesIn("overlay.release.."))
+                .should()
+                .dependOnClassesThat(residesIn("overlay.deploy.."))
+                .check(PRODUCT);
+    }
+
+    @Test
+    void liveStreamsDoNotDependOnTheGroup() {
+        noClasses()
+                .that(residesIn("overlay.live.."))
+                .should()
+                .dependOnClassesThat(residesIn("overlay.group.."))
                 .check(PRODUCT);
     }
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.net.URI;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Repository;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;

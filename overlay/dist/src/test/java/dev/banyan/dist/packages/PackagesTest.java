@@ -3,7 +3,7 @@ package dev.banyan.dist.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.daemon.ServerSettings;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.MetricsSettings;
 import dev.banyan.server.issuer.IssuerSettings;

@@ -1,16 +1,16 @@
 package dev.banyan.server.doctor;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.link.EmulatedNetwork;
-import dev.banyan.overlay.link.Frame;
-import dev.banyan.overlay.link.Identity;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkKind;
 import dev.banyan.overlay.link.LinkListener;
-import dev.banyan.overlay.link.LinkReason;
 import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.Frame;
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.Identity;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
 import dev.banyan.overlay.enrol.JoinSettings;
-import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.daemon.ServerSettings;
 import dev.banyan.server.issuer.IssuerDirectory;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.client.AdminClient;

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Repository;
 import dev.banyan.overlay.group.GroupSettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.banyan.server.daemon;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.tree.config.UnavailableSettingException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.IOException;
 import java.net.URI;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.StandaloneNode;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;

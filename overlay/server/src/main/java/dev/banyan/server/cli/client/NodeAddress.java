@@ -2,7 +2,7 @@ package dev.banyan.server.cli.client;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;

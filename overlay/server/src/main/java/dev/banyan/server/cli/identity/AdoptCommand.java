@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.identity;
 
 import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.node.NodeSettings;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;

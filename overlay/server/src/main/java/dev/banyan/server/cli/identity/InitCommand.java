@@ -5,7 +5,7 @@ import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.EnrolResponse;
 import dev.banyan.overlay.enrol.LocalMachine;
 import dev.banyan.overlay.link.ListenSettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.identity;
 
 import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.records.RecordCodec;
 import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.RecordSignatures;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;
 import java.nio.file.Path;

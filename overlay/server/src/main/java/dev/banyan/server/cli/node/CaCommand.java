@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.node;
 
 import com.typesafe.config.ConfigUtil;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.server.ca.CaDirectory;
 import dev.banyan.server.cli.CommandFailedException;

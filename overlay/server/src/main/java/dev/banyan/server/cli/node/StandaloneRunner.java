@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.server.daemon.ServerSettings;
 import dev.banyan.server.daemon.StandaloneNode;

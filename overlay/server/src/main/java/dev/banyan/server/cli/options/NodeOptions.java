@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;

@@ -8,7 +8,7 @@ import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.StandaloneNode;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.NodeMain;

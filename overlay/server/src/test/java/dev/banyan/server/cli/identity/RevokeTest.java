@@ -16,7 +16,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.link.LinkReason;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;

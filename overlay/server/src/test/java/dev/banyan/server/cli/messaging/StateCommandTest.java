@@ -3,7 +3,7 @@ package dev.banyan.server.cli.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;

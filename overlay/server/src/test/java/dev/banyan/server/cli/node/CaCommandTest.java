@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.node.NodeConfig;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.ServerSettings;

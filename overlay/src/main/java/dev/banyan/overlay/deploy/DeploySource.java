@@ -1,0 +1,219 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.receive.Activation;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.scan.AttributeCheck;
+import dev.banyan.overlay.release.scan.DirectoryScan;
+import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.release.store.ContentId;
+import dev.banyan.overlay.release.store.SharedPaths;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A file or directory that is to be deployed, scanned and open. Blocking; one thread. */
+final class DeploySource implements Closeable {
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    private final SentDirectory scanned;
+    private final String file;
+    private final List<String> shared;
+
+    private DeploySource(SentDirectory scanned, String file, List<String> shared) {
+        this.scanned = scanned;
+        this.file = file;
+        this.shared = shared;
+    }
+
+    /**
+     * Scans a file or directory.
+     *
+     * @param manifest an empty file, which is closed with this object or if this fails
+     */
+    static DeploySource open(Path path, DirectoryOptions options, List<String> shared, FileChannel manifest)
+            throws IOException {
+        if (Files.isDirectory(path)) {
+            try {
+                SharedPaths.requireParents(path, shared);
+            } catch (StoreException e) {
+                manifest.close();
+                throw e;
+            }
+            return new DeploySource(
+                    SentDirectory.open(
+                            path,
+                            options.exclude(),
+                            options.include(),
+                            options.withOwners(),
+                            options.keepVersions(),
+                            manifest),
+                    "",
+                    shared);
+        }
+        try {
+            // For its explanation of a file that is missing, unreadable or no regular file.
+            SourceFile.open(path, FileOpener.SYSTEM).close();
+            if (!shared.isEmpty()) {
+                throw new StoreException(
+                        StoreException.Kind.IO,
+                        "cannot deploy " + path + " with shared paths: it is a single file; deploy its directory");
+            }
+            Path real = path.toRealPath();
+            DirectoryScan.Found found = DirectoryScan.ofFile(real, options.withOwners(), manifest);
+            DirectoryContent content = DirectoryContent.of(
+                    Objects.requireNonNull(real.getParent()),
+                    manifest,
+                    found.contentBytes(),
+                    FileOpener.SYSTEM,
+                    () -> {});
+            DirectoryHeader header = DirectoryHeader.of(
+                    found.version(), content.manifestBytes(), options.keepVersions(), options.withOwners());
+            String name = TransferHeader.requireFileName(String.valueOf(real.getFileName()));
+            return new DeploySource(
+                    new SentDirectory(content, header, AttributeCheck.ofFile(real), Optional.empty()), name, shared);
+        } catch (IOException | IllegalArgumentException e) {
+            manifest.close();
+            throw e;
+        }
+    }
+
+    /** The size of all files, in bytes. */
+    long contentBytes() {
+        return scanned.content().sizeBytes() - scanned.header().manifestBytes();
+    }
+
+    /** Warnings about the content. */
+    List<String> notes() {
+        return scanned.notes();
+    }
+
+    /** Reads all files to compute the version, and stores nothing. */
+    Content identify() throws IOException {
+        ContentId id = new ContentId();
+        id.add(scanned.content()::read, 0, scanned.content().sizeBytes());
+        return content(id.finish());
+    }
+
+    private Content content(String digest) {
+        return new Content(
+                scanned.header().version(),
+                digest,
+                scanned.content().sizeBytes(),
+                scanned.header().withOwners(),
+                file,
+                shared);
+    }
+
+    /**
+     * Copies the content into the versions of a name, unless an intact copy is there. The deployment no longer depends on the original then.
+     *
+     * @param self this node
+     */
+    Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
+            throws IOException {
+        DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
+        if (deployed.holds(new VersionId(scanned.header().version(), ""))) {
+            Content content = identify();
+            if (deployed.inspect(content, true, false).presence() == Inspection.Presence.INTACT) {
+                return content;
+            }
+        }
+        long bytes = scanned.content().sizeBytes();
+        TransferHeader header = new TransferHeader(
+                new TransferId(self.name(), self.incarnation(), 0),
+                self,
+                ReceivedDirectories.supplyName(
+                        name, new VersionId(scanned.header().version(), "")),
+                bytes,
+                FileMetadata.UNKNOWN,
+                TransferHeader.chunkBytesFor(bytes, CHUNK_BYTES),
+                1,
+                RecipientSet.ALL,
+                new TransferKind.Supply(scanned.header()));
+        return content(copy(
+                directories,
+                Files.createDirectories(receiveDirectory).toAbsolutePath().normalize(),
+                header));
+    }
+
+    /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash. */
+    private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
+        AtomicReference<String> digest = new AtomicReference<>("");
+        ReceivedDirectories reporting = directories.reportingTo(new Activation.Listener() {
+            @Override
+            public void activating(Activation activation) {
+                throw new IllegalStateException("a stored copy is not activated");
+            }
+
+            @Override
+            public void storing(VersionId version) {
+                digest.set(version.content());
+            }
+        });
+        Path target = directory.resolve(header.fileName());
+        reporting.require(target, header);
+        String stem =
+                "." + header.fileName() + "." + Digests.token(UUID.randomUUID().toString());
+        Path part = directory.resolve(stem + ".part");
+        try (FileChannel stream = PrivateFile.open(part, FileOpener.SYSTEM)) {
+            DirectoryCopy copy =
+                    reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
+            try {
+                write(header, copy);
+                copy.complete();
+                copy.appear(root -> {});
+            } finally {
+                copy.remove();
+                copy.close();
+            }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        return Objects.requireNonNull(digest.get());
+    }
+
+    private void write(TransferHeader header, DirectoryCopy copy) throws IOException {
+        ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
+        try {
+            for (int index = 0; index < header.chunkCount(); index++) {
+                scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                copy.write(header.chunkOffset(index), chunk);
+            }
+        } finally {
+            chunk.release();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        scanned.content().close();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.bulk.disk.DirectorySync;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.deploy.core.Lineage;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.release.store.Integrity;
+import dev.banyan.overlay.release.store.JsonFile;
+import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.release.store.SharedPaths;
+import dev.banyan.overlay.release.store.SharedStorage;
+import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.VersionLayout;
+import dev.banyan.overlay.release.store.VersionMetadata;
+import dev.banyan.overlay.release.store.Versions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+
+/** The versions of one deployed name in a receive directory. Blocking; any thread. */
+final class DeployedName {
+
+    private final Versions versions;
+    private final FileOpener opener;
+    private final InstantSource clock;
+    private final Pruning pruning;
+
+    DeployedName(ReceivedDirectories directories, Path receiveDirectory, String name) {
+        this.versions = directories.versions(receiveDirectory, name);
+        this.opener = versions.opener();
+        this.pruning = directories.pruning();
+        this.clock = pruning.clock();
+    }
+
+    /** The ID under which a version is stored. */
+    static VersionId idOf(Content content) {
+        return new VersionId(content.manifest(), content.digest());
+    }
+
+    /** The link to the current version. */
+    Path path() {
+        return versions.target();
+    }
+
+    /** Reads the member's state. */
+    Optional<DeploymentFile> state() throws IOException {
+        return DeploymentFile.read(versions.layout());
+    }
+
+    /** Stores the member's state, unless it has neither versions nor an activation. */
+    void store(DeploymentFile state) throws IOException {
+        synchronized (versions.lock()) {
+            VersionLayout layout = versions.layout();
+            if (state.installed().isEmpty()
+                    && ((!state.isInUse() && state.lineage().equals(Lineage.NONE))
+                            || versions.all().isEmpty())) {
+                if (!Files.deleteIfExists(layout.deploymentFile())) {
+                    return;
+                }
+            } else {
+                Path home = layout.createHome();
+                JsonFile.write(layout.deploymentFile(), state);
+                DirectorySync.sync(home, opener);
+            }
+        }
+        pruning.schedule(versions);
+    }
+
+    /** Whether there is a copy that is not known to be modified. */
+    boolean holds(VersionId id) throws IOException {
+        return versions.best(id)
+                .filter(version -> version.modification().isEmpty())
+                .isPresent();
+    }
+
+    /** Reads the copies of a version until one proves intact, and records their modifications. */
+    void verify(VersionId id) throws IOException {
+        Set<Integer> read = new HashSet<>();
+        for (Optional<StoredVersion> next = versions.best(id);
+                next.isPresent() && read.add(next.get().number());
+                next = versions.best(id)) {
+            next.get().recordModification(Integrity.damage(next.get(), opener));
+        }
+    }
+
+    /**
+     * Looks for a version.
+     *
+     * @param hasHook whether the member has a hook, without whose success a sent version is not trusted
+     */
+    Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
+        VersionId id = idOf(content);
+        versions.requireName();
+
+        versions.identify(id.manifest());
+        if (verify) {
+            verify(id);
+        }
+        Optional<StoredVersion> best = versions.best(id);
+        Optional<StoredVersion> current = versions.current();
+        for (String shared : content.shared()) {
+            new SharedStorage(path(), opener).require(shared, current);
+        }
+        Optional<Content> sent = Optional.empty();
+        if (current.isPresent()
+                && (!hasHook
+                        || versions.history()
+                                .goodNumbers()
+                                .contains(current.get().number()))) {
+            sent = Optional.of(contentOf(current.get(), content));
+        }
+        if (best.isEmpty()) {
+            return new Inspection(Inspection.Presence.MISSING, false, "", sent);
+        }
+        Optional<String> modification = best.get().modification();
+        boolean isCurrent =
+                current.map(StoredVersion::number).equals(Optional.of(best.get().number()))
+                        && new SharedPaths(best.get().directory()).areLinked(content.shared());
+        return new Inspection(
+                modification.isEmpty() ? Inspection.Presence.INTACT : Inspection.Presence.MODIFIED,
+                isCurrent,
+                modification.orElse(""),
+                sent);
+    }
+
+    /** @param deployed supplies the owners flag if it is the same version, which this member may have stored without owners */
+    private static Content contentOf(StoredVersion version, Content deployed) throws IOException {
+        VersionMetadata metadata = version.metadata();
+        Path linked = version.linkTarget();
+        return new Content(
+                metadata.version(),
+                metadata.content(),
+                Files.size(Versions.manifestIn(version.directory())) + metadata.contentBytes(),
+                metadata.id().equals(idOf(deployed)) ? deployed.withOwners() : metadata.withOwners(),
+                linked.equals(version.files()) ? "" : String.valueOf(linked.getFileName()),
+                new SharedPaths(version.directory()).linked());
+    }
+
+    /**
+     * Links the shared paths of a stored version, and makes it current. Idempotent.
+     *
+     * @param activation identifies the activation in the history of the name
+     * @return the directory or file to which the name points
+     */
+    Path activate(Content content, int keepVersions, String activation) throws IOException {
+        StoredVersion version = versions.best(idOf(content))
+                .orElseThrow(() -> new StoreException(
+                        StoreException.Kind.IO,
+                        "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
+        // Not under the lock, because shared storage may have to be copied.
+        new SharedPaths(version.directory())
+                .link(new SharedStorage(path(), opener), content.shared(), versions.current());
+        version.exposeFile(content.file());
+        synchronized (versions.lock()) {
+            History history = versions.history();
+            // Later than every release and rollback so far, so that none of them returns after the deployment has been
+            // removed.
+            VersionMetadata deployed =
+                    version.metadata().deployed(keepVersions, history.applied().millis() + 1);
+            History next = history.release(deployed.asVersion(version.number(), clock.millis())
+                    .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
+            versions.activate(version, next);
+            record(version, deployed.with(deployed.content(), next.current().flatMap(Version::replaced)));
+        }
+        pruning.schedule(versions);
+        return version.linkTarget();
+    }
+
+    /** A rollback must work on a full disk. */
+    private void record(StoredVersion version, VersionMetadata metadata) {
+        try {
+            versions.rewrite(version, metadata);
+        } catch (IOException e) {
+            LoggerFactory.getLogger(DeployedName.class)
+                    .warn("cannot record the activation of {}: {}", version.directory(), e.toString());
+        }
+    }
+
+    /** Opens a version for members that verify it against its content ID; empty unless this member {@link #holds} it. The caller closes the content. */
+    Optional<SentDirectory> open(VersionId id, boolean withOwners) throws IOException {
+        StoredVersion version =
+                versions.best(id).filter(best -> best.modification().isEmpty()).orElse(null);
+        if (version == null) {
+            return Optional.empty();
+        }
+        DirectoryContent content = version.openIgnoringTimes(opener);
+        DirectoryHeader header = DirectoryHeader.of(
+                id.manifest(), content.manifestBytes(), version.metadata().keepVersions(), withOwners);
+        return Optional.of(new SentDirectory(content, header, List.of(), Optional.empty()));
+    }
+
+    /** Deletes the name and its versions, but not the shared paths. Does nothing if a version is current, unless {@code evenIfCurrent} is set. */
+    void delete(boolean evenIfCurrent) throws IOException {
+        if (evenIfCurrent || versions.current().isEmpty()) {
+            versions.deleteAll();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Installed;
+import dev.banyan.overlay.deploy.core.Lineage;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.store.JsonFile;
+import dev.banyan.overlay.release.store.VersionLayout;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member's state of a deployed name, stored beside its versions. The components, including those of the nested records, are JSON fields on disk.
+ *
+ * @param group the group in which the name is deployed
+ * @param pinned the versions that are not pruned
+ */
+public record DeploymentFile(
+        int format, String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
+    private static final int FORMAT = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
+
+    public DeploymentFile {
+        Objects.requireNonNull(group, "group");
+        Objects.requireNonNull(lineage, "lineage");
+        pinned = List.copyOf(pinned);
+    }
+
+    /** A file in the current format. */
+    public static DeploymentFile of(
+            String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
+        return new DeploymentFile(FORMAT, group, pinned, installed, lineage);
+    }
+
+    /** Whether the deployment still claims the name. After a removal, the file holds only the lineage. */
+    public boolean isInUse() {
+        return installed.isPresent() || !pinned.isEmpty();
+    }
+
+    /** Reads the IDs of the versions that the deployment of a name needs; empty if the name is not deployed. */
+    public static List<VersionId> pinnedIds(VersionLayout layout) throws IOException {
+        return read(layout).map(DeploymentFile::pinned).orElse(List.of()).stream()
+                .map(DeployedName::idOf)
+                .toList();
+    }
+
+    /** Empty if there is none or it is damaged. The deployment's record then restores it. */
+    static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
+        Path file = layout.deploymentFile();
+        try {
+            DeploymentFile stored = JsonFile.read(file, DeploymentFile.class);
+            JsonFile.requireFormat(stored.format(), FORMAT);
+            return Optional.of(stored);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.banyan.overlay.link.handshake;
+
+import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
+import java.util.List;
+
+/** How long the payloads of a handshake are, so that the simulator counts what the codec writes. Any thread. */
+public final class HandshakeSizes {
+    private static final String CLUSTER = "banyan";
+    private static final String GROUP = "main";
+
+    private HandshakeSizes() {}
+
+    /** Bytes of the dialler's hello. */
+    public static int hello(NodeId from, NodeId to, LinkKind kind) {
+        WireVersions own = WireVersions.OWN;
+        return HandshakeCodec.encode(new Hello(own.oldest(), own.newest(), CLUSTER, GROUP, from, to, kind)).length;
+    }
+
+    /** Bytes of the acceptor's consent. */
+    public static int welcome(NodeId from) {
+        return HandshakeCodec.encode(new HandshakeCodec.Welcome(WireVersions.OWN.newest(), from)).length;
+    }
+
+    /** Bytes of the acceptor's refusal, if it names no other nodes. */
+    public static int refusal(NodeId from, String reason) {
+        return HandshakeCodec.encode(
+                        new HandshakeCodec.Refused(LinkReason.OTHER, reason, from, WireVersions.OWN, List.of()))
+                .length;
+    }
+}

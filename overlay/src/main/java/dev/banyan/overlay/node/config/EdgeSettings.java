@@ -1,0 +1,47 @@
+package dev.banyan.overlay.node.config;
+
+import dev.banyan.tree.config.Section;
+import java.util.List;
+
+/**
+ * The role of a node.
+ *
+ * @param isEdge whether {@code banyan.role} is {@code edge}
+ * @param seeds {@code host:port} of the link ports at which an edge node asks for members; not used by core nodes
+ * @param inbound whether the node accepts links; false only for an edge node
+ */
+public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) {
+    /** Covers the peers of a NICE leader in all layers, and the probes of a search for a parent. */
+    private static final int EDGE_MAIL_LINKS_MAX = 64;
+
+    /** Core nodes are the seeds and the first contacts of all edge nodes. */
+    private static final int CORE_MAIL_LINKS_MAX = 512;
+
+    /** The maximum number of mail links, which leave at least half of a node's connections to tree and bulk links. */
+    public int mailLinksMax(int maxConnections) {
+        return Math.max(1, Math.min(isEdge ? EDGE_MAIL_LINKS_MAX : CORE_MAIL_LINKS_MAX, maxConnections / 2));
+    }
+
+    /** Reads {@code banyan}. */
+    static EdgeSettings from(Section banyan) {
+        String role = banyan.text("role");
+        if (!role.equals("core") && !role.equals("edge")) {
+            throw banyan.bad("role", "must be core or edge, was '" + role + "'");
+        }
+        EdgeSettings settings = new EdgeSettings(
+                role.equals("edge"),
+                NodeSettings.addresses(banyan, "edge-seeds", 7360),
+                banyan.section("link").flag("inbound"));
+        if (settings.isEdge() && settings.seeds().isEmpty()) {
+            throw banyan.bad(
+                    "edge-seeds",
+                    "must not be empty when banyan.role is edge; list the link addresses (banyan.link.port) of the"
+                            + " core nodes, such as [\"10.0.0.7:7360\"]");
+        }
+        if (!settings.isEdge() && !settings.inbound()) {
+            throw banyan.section("link")
+                    .bad("inbound", "must be on for a core node, was off; set banyan.role = edge to dial out only");
+        }
+        return settings;
+    }
+}

@@ -1,0 +1,223 @@
+package dev.banyan.overlay.node.config;
+
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.tree.config.Section;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Prevents unencrypted ports from listening on a network address unless {@code banyan.security.insecure} is on. */
+public final class Exposure {
+    private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
+
+    /** Pekko's equivalents of {@code banyan.control}; setting them would bypass the check. */
+    private static final List<String> ADDRESS_KEYS =
+            List.of("canonical.hostname", "canonical.port", "bind.hostname", "bind.port");
+
+    /** Pekko's equivalents of {@code banyan.security}. */
+    private static final List<String> TLS_KEYS = List.of("transport", "ssl.ssl-engine-provider");
+
+    private static final String CHANNEL =
+            "without certificates, traffic is not encrypted, and anyone who can reach the port can read it and join;"
+                    + " listen on a loopback address, set banyan.security.certificate, key and trusted, or set"
+                    + " banyan.security.insecure = on if the network is trusted";
+
+    private static final String ADMIN =
+            "the admin API is never encrypted, so anyone who can observe its traffic obtains the admin token;"
+                    + " listen on a loopback address, or set banyan.security.insecure = on if the network is trusted";
+
+    private static final String NAMES =
+            "must be empty without certificates, because any node that joins can claim any name; set"
+                    + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if everyone"
+                    + " who can reach the ports may trigger the hook";
+    /** Parts of the names that are meant to be loopback. */
+    private static final List<String> LOOPBACK_NAMES = List.of("localhost", "loopback");
+
+    private Exposure() {}
+
+    /** Refuses an address to listen on that is not loopback, unless it is allowed, and one that cannot be looked up. */
+    static void check(Section banyan, NodeSettings settings) {
+        boolean insecure = settings.security().insecure();
+        boolean encrypted = settings.security().credentials().isPresent();
+        if (!settings.edge().isEdge()) {
+            check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL);
+        }
+        if (settings.edge().inbound()) {
+            check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
+        }
+        if (settings.edge().isEdge() && !insecure && !encrypted) {
+            requireLocalSeeds(banyan, settings.edge().seeds());
+        }
+        check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN);
+        if (settings.hook().isUsed() && !insecure && !encrypted) {
+            throw banyan.section("receive")
+                    .bad("hook-from", NAMES + ", was " + settings.hook().from());
+        }
+        if (settings.deploy().runsPrograms() && !insecure && !encrypted) {
+            throw banyan.section("deploy")
+                    .bad("from", NAMES + ", was " + settings.deploy().from());
+        }
+        Section artery = banyan.section("pekko.remote.artery");
+        refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
+        if (encrypted) {
+            refuse(artery, TLS_KEYS, "banyan.security configures the encryption of the control channel");
+        }
+    }
+
+    /** An edge node needs no reachable port, so it would otherwise send unencrypted traffic over a network without its operator's consent. */
+    private static void requireLocalSeeds(Section banyan, List<String> seeds) {
+        for (String seed : seeds) {
+            if (!resolvesToLoopback(seed)) {
+                throw banyan.bad(
+                        "edge-seeds",
+                        "must be loopback addresses unless banyan.security allows others, was '" + seed
+                                + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
+                                + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
+            }
+        }
+    }
+
+    private static boolean resolvesToLoopback(String address) {
+        try {
+            return InetAddress.getByName(DataAddress.parse(address).getHostString())
+                    .isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** Whether {@code host:port} is evidently on this machine. Resolves no name. */
+    private static boolean isLocal(String address) {
+        InetSocketAddress parsed = DataAddress.parse(address);
+        return parsed.isUnresolved()
+                ? LOOPBACK_NAMES.contains(parsed.getHostString().toLowerCase(Locale.ROOT))
+                : parsed.getAddress().isLoopbackAddress();
+    }
+
+    /** The default link address makes an edge node unreachable for all other machines, although its own dials succeed. */
+    private static void warnOfUnreachableEdge(NodeSettings settings) {
+        String advertised = settings.link().listen().advertised(1);
+        if (isLocal(advertised) && !settings.edge().seeds().stream().allMatch(Exposure::isLocal)) {
+            LOG.warn(
+                    "node {} advertises {}, which other machines cannot reach; set banyan.link.host to this machine's"
+                            + " network address, or set banyan.link.inbound = off",
+                    settings.name(),
+                    settings.link().listen().advertisedHost());
+        }
+    }
+
+    private static void refuse(Section artery, List<String> keys, String reason) {
+        for (String key : keys) {
+            if (artery.has(key)) {
+                throw artery.bad(
+                        key, "must not be set, because " + reason + ", was '" + artery.optionalText(key) + "'");
+            }
+        }
+    }
+
+    private static void check(Section channel, String host, boolean allowed, String why) {
+        InetAddress address;
+        try {
+            address = InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            throw channel.unavailable(
+                    "host",
+                    "must be an address of this machine or a name that resolves to one, was '" + host
+                            + "', which does not resolve; check its spelling or use the address");
+        }
+        if (!allowed && !address.isLoopbackAddress()) {
+            throw channel.bad(
+                    "host",
+                    "must be a loopback address such as 127.0.0.1 unless banyan.security allows others, was '" + host
+                            + "': " + why);
+        }
+    }
+
+    /** Says once per start what the operator may not expect: a name that only this machine reaches, and a node without encryption. */
+    public static void warn(NodeSettings settings) {
+        if (!settings.edge().isEdge()) {
+            warnOfLoopback(settings, "banyan.control.host", settings.control());
+        } else if (settings.edge().inbound()) {
+            warnOfUnreachableEdge(settings);
+        }
+        if (settings.edge().inbound()) {
+            warnOfLoopback(settings, "banyan.link.host", settings.link().listen());
+        }
+        if (!settings.edge().isEdge()
+                && !settings.edge().seeds().isEmpty()
+                && settings.seeds().isEmpty()) {
+            LOG.warn(
+                    "node {} is a core node and ignores banyan.edge-seeds; set banyan.role = edge to join through them",
+                    settings.name());
+        }
+        if (!settings.hook().command().isEmpty() && !settings.runsHook()) {
+            LOG.warn(
+                    "node {}: banyan.receive.hook never runs, because banyan.receive.hook-from is empty",
+                    settings.name());
+        }
+        if (!settings.sources().from().isEmpty() && !settings.sources().requireSignature()) {
+            LOG.warn(
+                    "node {}: any member can bypass banyan.receive.from by forging the source, because banyan.receive.require-signature is off",
+                    settings.name());
+        }
+        SecuritySettings security = settings.security();
+        if (security.insecure() && security.credentials().isPresent()) {
+            LOG.warn(
+                    "node {}: banyan.security.insecure is on, which allows the unencrypted admin API to listen"
+                            + " on a network address",
+                    settings.name());
+        } else if (security.insecure() && settings.edge().isEdge()) {
+            LOG.warn(
+                    "node {}: banyan.security.insecure is on and traffic is not encrypted: anyone who can reach the"
+                            + " link ports can read it and join; restrict these ports to trusted hosts",
+                    settings.name());
+        } else if (security.insecure()) {
+            LOG.warn(
+                    "node {}: banyan.security.insecure is on and traffic is not encrypted: anyone who can reach {}"
+                            + " (control) or {} (links) can read it and join; restrict these ports to trusted hosts",
+                    settings.name(),
+                    settings.control().requested(),
+                    settings.link().listen().requested());
+        }
+    }
+
+    private static void warnOfLoopback(NodeSettings settings, String key, ListenSettings listen) {
+        try {
+            onlyThisMachine(key, listen, InetAddress.getByName(listen.host()))
+                    .ifPresent(reason -> LOG.warn("node {}: {}", settings.name(), reason));
+        } catch (UnknownHostException e) {
+            LOG.warn("node {}: {} is {}, which no longer resolves", settings.name(), key, listen.host());
+        }
+    }
+
+    /**
+     * Detects a host name that unintentionally resolves to a loopback address. Debian's installer maps the machine's
+     * name to 127.0.1.1.
+     *
+     * @param key the setting that contains the name
+     * @param resolved the name's address on this machine
+     * @return the message for the operator; empty if there is no problem
+     */
+    public static Optional<String> onlyThisMachine(String key, ListenSettings listen, InetAddress resolved) {
+        String host = listen.host();
+        boolean isAddress = NetUtil.createInetAddressFromIpAddressString(host) != null;
+        boolean isIntended = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);
+        if (isAddress
+                || isIntended
+                || !resolved.isLoopbackAddress()
+                || !listen.advertisedHost().equals(host)) {
+            return Optional.empty();
+        }
+        return Optional.of(key + " is " + host + ", which is " + resolved.getHostAddress()
+                + " on this machine (see /etc/hosts), so other machines cannot reach this node; set " + key
+                + " to this machine's network address");
+    }
+}

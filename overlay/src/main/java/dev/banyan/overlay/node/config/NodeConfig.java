@@ -1,0 +1,320 @@
+package dev.banyan.overlay.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValueFactory;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.enrol.JoinSettings;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.hook.HookProgram;
+import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.config.ApplicationLoader;
+import dev.banyan.tree.config.KnownKeys;
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.config.TextFile;
+import java.io.IOException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a node's settings from a file and validates them without starting the node. Every error is a one-line {@link
+ * ConfigException} that names the file, line, key and value where known, and the allowed values.
+ */
+public final class NodeConfig {
+    private static final String ROOT = "banyan";
+    /** What only simulations read; nodes take it since the released version listed it. */
+    private static final Map<String, Object> SIMULATED =
+            Map.of("banyan.tree.sim", Map.of(), "banyan.tree.forest", Map.of());
+
+    private static final List<String> FREE_FORM = List.of(
+            "banyan.labels",
+            "banyan.pekko",
+            "banyan.emulation.places",
+            "banyan.mirror.http",
+            "banyan.mirror.ports",
+            "banyan.tree.sim",
+            "banyan.tree.forest");
+
+    /** Typesafe's advice about quoting is for whoever knows the grammar, and longer than the error. */
+    private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
+
+    /** Far more than all settings together, so that a wrong file does not fill the memory. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private static @Nullable Config placeholders;
+
+    private NodeConfig() {}
+
+    /**
+     * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
+     * the defaults. Only the first two are checked for unknown keys.
+     *
+     * @param file all its keys must be below {@code banyan}
+     * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key
+     *     wins
+     * @throws ConfigException if the file cannot be read or parsed, or has an unknown key; values are not validated
+     */
+    public static OverlaySettings load(Path file, List<String> overrides) {
+        return load(parse(file), overrides);
+    }
+
+    /** Like {@link #load(Path, List)}, without a file. */
+    public static OverlaySettings load(List<String> overrides) {
+        return load(ConfigFactory.empty(), overrides);
+    }
+
+    private static OverlaySettings load(Config parsed, List<String> overrides) {
+        Config asked = Overrides.parse(overrides);
+        try {
+            OverlaySettings settings = OverlaySettings.of(asked.withFallback(parsed));
+            KnownKeys known = new KnownKeys(allKeys(), ROOT, FREE_FORM);
+            known.check(parsed.resolveWith(settings.config()));
+            known.check(asked.resolveWith(settings.config()));
+            return PekkoConfig.standalone(new OverlaySettings(Enrolment.complete(settings.config())));
+        } catch (ConfigException.UnresolvedSubstitution e) {
+            throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} to make it optional", e);
+        }
+    }
+
+    /**
+     * Reads a running node's file quickly and without validation, for commands that only contact the node. Falls back
+     * to system properties and Banyan's defaults, but skips the defaults of other libraries, which are slow to load.
+     *
+     * @throws ConfigException if the file cannot be read or parsed
+     */
+    public static Config glance(Path file) {
+        Config parsed = parse(file);
+        try {
+            return parsed.withFallback(ConfigFactory.systemProperties())
+                    .withFallback(ConfigFactory.parseURL(ownDefaults()))
+                    .resolve();
+        } catch (ConfigException.UnresolvedSubstitution e) {
+            return load(parsed, List.of()).config();
+        }
+    }
+
+    /** Reads a file with the defaults as its fallback, but without the values of a stored identity. Validates nothing. */
+    public static Config raw(Path file) {
+        return OverlaySettings.of(parse(file)).config();
+    }
+
+    /** Of the many {@code reference.conf} of the class path the one beside this class. */
+    private static URL ownDefaults() {
+        String name = '/' + NodeConfig.class.getName().replace('.', '/') + ".class";
+        String here = Objects.requireNonNull(NodeConfig.class.getResource(name)).toString();
+        try {
+            return new URL(here.substring(0, here.length() - name.length()) + "/reference.conf");
+        } catch (MalformedURLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Returns a configuration that contains every accepted key: the defaults of reference.conf, and a placeholder for each advanced setting.
+     * It does not depend on the calling thread's context class loader.
+     */
+    public static Config allKeys() {
+        return ConfigFactory.defaultReference(ApplicationLoader.own()).withFallback(placeholders());
+    }
+
+    /** Computed once, because that takes as long as reading a node's settings. */
+    private static synchronized Config placeholders() {
+        if (placeholders == null) {
+            Map<String, Object> keys = new TreeMap<>(SIMULATED);
+            advancedDefaults().keySet().forEach(key -> keys.put(key, ""));
+            placeholders = ConfigFactory.parseMap(keys);
+        }
+        return placeholders;
+    }
+
+    /** Returns the defaults that the code declares, by full key, as {@link Section} reports them. */
+    static Map<String, Object> advancedDefaults() {
+        Config named = ConfigFactory.defaultReference(ApplicationLoader.own())
+                .withValue("banyan.name", ConfigValueFactory.fromAnyRef("any"));
+        Map<String, Object> defaults = new TreeMap<>();
+        NodeSettings.from(Section.at(named, ROOT, defaults::put));
+        new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
+        return defaults;
+    }
+
+    /**
+     * Rejects unknown keys from the application or from files on its class path. System properties are exempt, because
+     * the launcher has its own.
+     *
+     * @throws ConfigException for the first unknown key
+     */
+    public static void refuseUnknownKeys(Config config) {
+        new KnownKeys(ConfigFactory.systemProperties().withFallback(allKeys()), ROOT, FREE_FORM)
+                .check(config.withOnlyPath(ROOT));
+    }
+
+    private static Config parse(Path file) {
+        refuseUnreadable(file);
+        try {
+            // Typesafe looks for includes beside a file only where its path has a directory.
+            return ConfigText.parse(
+                    file.toAbsolutePath(),
+                    ConfigParseOptions.defaults()
+                            .setSyntax(ConfigSyntax.CONF)
+                            .setAllowMissing(false)
+                            .setOriginDescription(file.toString()));
+        } catch (ConfigException.Parse | ConfigException.BadPath e) {
+            throw new ConfigException.Generic(syntaxError(file, e), e);
+        } catch (ConfigException.IO e) {
+            throw new ConfigException.Generic(unreadable(file, e), e);
+        }
+    }
+
+    /** The file itself was there a moment ago; mostly it is one that it includes. */
+    private static String unreadable(Path file, ConfigException error) {
+        String which = error.origin() == null ? file.toString() : error.origin().description();
+        return which.equals(file.toString())
+                ? file + ": cannot be read: " + error.getMessage()
+                : file + ": includes " + which + ", which cannot be read; copy it into the same directory";
+    }
+
+    private static void refuseUnreadable(Path file) {
+        if (!Files.exists(file)) {
+            throw new ConfigException.Generic(
+                    file
+                            + ": no such file; specify a node's configuration file, such as conf/node-1.conf, or create one with 'banyan init' or 'banyan join'");
+        }
+        if (Files.isDirectory(file)) {
+            throw new ConfigException.Generic(file + ": is a directory; specify a file");
+        }
+        if (!Files.isReadable(file)) {
+            throw new ConfigException.Generic(file + ": permission denied; make it readable by this user");
+        }
+        if (Files.isRegularFile(file)) { // what comes through a pipe can be read once only
+            refuseOtherThanUtf8(file);
+        }
+    }
+
+    /** Typesafe would put other characters in place of those that it cannot read. */
+    private static void refuseOtherThanUtf8(Path file) {
+        try {
+            Charset charset = TextFile.read(file, BYTES_MAX).charset();
+            if (!charset.equals(StandardCharsets.UTF_8)) {
+                throw new ConfigException.Generic(file + ": is encoded in " + charset + "; save it as UTF-8");
+            }
+        } catch (IOException e) {
+            throw new ConfigException.Generic(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String syntaxError(Path file, ConfigException error) {
+        String where = error.origin() == null ? file.toString() : error.origin().description();
+        String message = String.valueOf(error.getMessage());
+        String what = message.startsWith(where + ": ") ? message.substring(where.length() + 2) : message;
+        // What it says of whatever it meets where a key might stand.
+        String plain =
+                what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
+        return where + ": syntax error: "
+                + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ");
+    }
+
+    /** Returns whether this is a valid node name. */
+    public static boolean isNodeName(String name) {
+        return Names.NODE.matcher(name).matches();
+    }
+
+    /** Returns whether this is a valid cluster or group name. */
+    public static boolean isName(String name) {
+        return GroupAddress.NAME.matcher(name).matches();
+    }
+
+    /**
+     * Validates the settings, directories and certificate of an embedded node. Starts and creates nothing.
+     *
+     * @throws ConfigException for the first invalid setting
+     */
+    public static void check(OverlaySettings configured) {
+        OverlaySettings settings = checkable(configured);
+        NodeDirectories.of(banyan(settings), read(settings)).check();
+        checkHookAndCredentials(settings);
+    }
+
+    /**
+     * Like {@link #check}, for a standalone node, which also needs a state directory.
+     *
+     * @throws ConfigException for the first invalid setting
+     */
+    public static void checkStandalone(OverlaySettings configured) {
+        OverlaySettings settings = checkable(configured);
+        standaloneDirectories(settings).check();
+        checkHookAndCredentials(settings);
+    }
+
+    /** For a node that has yet to join: checks its token, and substitutes the settings that depend on joining. */
+    private static OverlaySettings checkable(OverlaySettings configured) {
+        refuseUnknownKeys(configured.config());
+        if (!Enrolment.isPending(configured.config(), System.getenv())) {
+            return new OverlaySettings(Enrolment.complete(configured.config()));
+        }
+        JoinToken token = new JoinSettings(banyan(configured).section("join"), System.getenv()).token();
+        OverlaySettings named =
+                banyan(configured).optionalText("name").isEmpty() ? configured.withName("any") : configured;
+        return named.with("banyan.security.insecure", true)
+                .with("banyan.receive.require-signature", false)
+                .with("banyan.edge-seeds", token.issuer().addresses())
+                .with("banyan.link.advertised-host", "localhost")
+                .with("banyan.control.advertised-host", "localhost");
+    }
+
+    private static void checkHookAndCredentials(OverlaySettings settings) {
+        Section banyan = banyan(settings);
+        HookProgram.check(banyan.section("receive"));
+        NodeTls.of(banyan.section("security"), banyan.text("name")).ifPresent(NodeTls::close);
+    }
+
+    /**
+     * Creates the state directory and the receive directory of a standalone node where they are missing; the state directory for
+     * this user alone (mode 700).
+     *
+     * @throws ConfigException for the first setting that is wrong, or if a directory cannot be created or written
+     */
+    public static void prepareDirectories(OverlaySettings settings) {
+        standaloneDirectories(settings).prepare();
+    }
+
+    private static NodeDirectories standaloneDirectories(OverlaySettings settings) {
+        NodeSettings read = read(settings);
+        if (read.stateDirectory().isEmpty()) {
+            throw noStateDirectory(banyan(settings), read);
+        }
+        return NodeDirectories.of(banyan(settings), read);
+    }
+
+    /** Returns the error for a standalone node without a state directory. */
+    public static ConfigException noStateDirectory(Section banyan, NodeSettings read) {
+        return banyan.bad(
+                "state-directory",
+                "must be a directory for this node's persistent state, was ''; give each node its own,"
+                        + " such as /var/lib/banyan/" + read.name());
+    }
+
+    private static NodeSettings read(OverlaySettings settings) {
+        refuseUnknownKeys(settings.config());
+        return NodeSettings.of(settings.config());
+    }
+
+    private static Section banyan(OverlaySettings settings) {
+        return Section.at(settings.config(), ROOT);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.banyan.overlay.node.config;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Checks and creates the directories in a node's settings. All methods block. */
+public final class NodeDirectories {
+    /** @param isPrivate whether only the node's user may look into it */
+    private record Directory(Section section, String key, Path path, boolean isPrivate) {
+        ConfigException unusable(String why) {
+            return section.unavailable(key, reason(why));
+        }
+
+        String reason(String why) {
+            return "must be a writable directory, was '" + path + "': " + why;
+        }
+    }
+
+    private final List<Directory> directories;
+
+    private NodeDirectories(List<Directory> directories) {
+        this.directories = directories;
+    }
+
+    /**
+     * Collects the configured directories.
+     *
+     * @throws ConfigException if the receive directory is also the state directory or the cache
+     */
+    public static NodeDirectories of(Section banyan, NodeSettings settings) {
+        Optional<Directory> state =
+                settings.stateDirectory().map(path -> new Directory(banyan, "state-directory", path, true));
+        Optional<Directory> receive = settings.group()
+                .receiveDirectory()
+                .map(path -> new Directory(banyan.section("bulk"), "receive-directory", path, false));
+        Optional<Directory> spool = settings.send()
+                .spool()
+                .directory()
+                .map(path -> new Directory(banyan.section("bulk").section("spool"), "directory", path, true));
+        Optional<Directory> fetched = banyan.section("origin")
+                .optionalPath("directory")
+                .map(path -> new Directory(banyan.section("origin"), "directory", path, true));
+        refuseTheSame("banyan.state-directory", state, receive);
+        refuseTheSame("banyan.origin.directory", fetched, receive);
+        return new NodeDirectories(Stream.of(state, receive, spool, fetched)
+                .flatMap(Optional::stream)
+                .toList());
+    }
+
+    /** Whoever sends a file chooses its name, and must not replace what this node keeps for itself. */
+    private static void refuseTheSame(String key, Optional<Directory> own, Optional<Directory> receive) {
+        if (own.isPresent()
+                && receive.isPresent()
+                && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
+            Directory wrong = receive.get();
+            throw wrong.section().bad(wrong.key(), wrong.reason("it is the same as " + key + "; choose another one"));
+        }
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    /** Refuses a directory that cannot be used and could not be created. Creates nothing. */
+    void check() {
+        faults(existing -> Files.isWritable(existing) && Files.isExecutable(existing)).stream()
+                .findFirst()
+                .ifPresent(fault -> {
+                    throw fault;
+                });
+    }
+
+    /**
+     * Returns one error for each unusable directory. Creates nothing.
+     *
+     * @param mayUse whether this user has the necessary permissions on an existing directory
+     */
+    public List<ConfigException> faults(Predicate<Path> mayUse) {
+        List<ConfigException> faults = new ArrayList<>();
+        for (Directory directory : directories) {
+            Path existing = nearestExisting(directory.path());
+            if (!Files.isDirectory(existing)) {
+                faults.add(directory.unusable(existing + " is a file; choose another path or move the file away"));
+            } else if (!mayUse.test(existing)) {
+                faults.add(directory.unusable("this user cannot read and write " + existing
+                        + "; change its permissions or choose another path"));
+            }
+        }
+        return faults;
+    }
+
+    /** Returns each directory, or its nearest existing ancestor, by the full key of its setting. */
+    public SortedMap<String, Path> places() {
+        SortedMap<String, Path> places = new TreeMap<>();
+        directories.forEach(
+                directory -> places.put(directory.section().full(directory.key()), nearestExisting(directory.path())));
+        return places;
+    }
+
+    private static Path nearestExisting(Path path) {
+        Path existing = absolute(path);
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing;
+    }
+
+    /** Creates what is missing. */
+    public void prepare() {
+        check();
+        for (Directory directory : directories) {
+            Path path = absolute(directory.path());
+            try {
+                if (path.getParent() != null && !Files.isDirectory(path.getParent())) {
+                    Files.createDirectories(path.getParent());
+                }
+                create(path, directory.isPrivate());
+            } catch (IOException e) {
+                throw directory.unusable("it cannot be created (" + e + "); create it or choose another path");
+            }
+        }
+    }
+
+    private static void create(Path path, boolean isPrivate) throws IOException {
+        try {
+            if (!Files.isDirectory(path)) {
+                Files.createDirectory(path, attributes(path, isPrivate));
+            }
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(path)) {
+                throw e;
+            }
+        }
+    }
+
+    private static FileAttribute<?>[] attributes(Path path, boolean isPrivate) {
+        boolean hasModes = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        return isPrivate && hasModes
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

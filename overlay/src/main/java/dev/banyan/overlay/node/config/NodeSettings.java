@@ -1,0 +1,197 @@
+package dev.banyan.overlay.node.config;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.bulk.BulkSettings;
+import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
+import dev.banyan.overlay.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.deploy.DeploySettings;
+import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.hook.HookSettings;
+import dev.banyan.overlay.link.LinkSettings;
+import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.emulation.PlacedNetwork;
+import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.overlay.membership.core.MembershipSettings;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.signing.SourceSettings;
+import dev.banyan.overlay.transfers.SendSettings;
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The validated settings of a node.
+ *
+ * @param name unique in its cluster
+ * @param mainGroup the group that a standalone node joins
+ * @param stateDirectory where the node persists its state, if anywhere
+ * @param control the listen and advertised addresses of the control channel
+ * @param seeds {@code host:port} of the seed nodes; if empty, the node founds a cluster
+ * @param edge the role of the node
+ * @param light whether to minimize threads, for many nodes in one JVM
+ * @param logLevel the log level of a standalone node
+ * @param hook the program that runs after a delivery
+ * @param sources whose transfers the node accepts
+ * @param closeTimeout maximum duration of leaving the cluster gracefully
+ * @param localPause the process counts as paused if no thread of the node has run for this long
+ */
+public record NodeSettings(
+        String name,
+        String cluster,
+        String mainGroup,
+        Optional<Path> stateDirectory,
+        ListenSettings control,
+        SecuritySettings security,
+        List<String> seeds,
+        EdgeSettings edge,
+        boolean light,
+        String logLevel,
+        HookSettings hook,
+        SourceSettings sources,
+        DeploySettings deploy,
+        Duration closeTimeout,
+        Duration localPause,
+        LinkSettings link,
+        MembershipSettings membership,
+        GroupSettings group,
+        SendSettings send,
+        BulkSettings bulk,
+        TransferSettings transfer,
+        DiskPoolSettings disk,
+        OriginSettings origin,
+        EmulatedNetwork emulation) {
+
+    private static final List<String> LOG_LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
+    private static final Duration LOCAL_PAUSE_MIN = Duration.ofMillis(50);
+    private static final Duration LOCAL_PAUSE_MAX = Duration.ofHours(1);
+    /**
+     * Reads the section {@code banyan} of a complete configuration, applying {@code banyan.light}.
+     *
+     * @throws com.typesafe.config.ConfigException for the first invalid setting
+     */
+    public static NodeSettings of(Config config) {
+        return from(Section.at(PekkoConfig.light(config), "banyan"));
+    }
+
+    /** Reads {@code banyan}. */
+    public static NodeSettings from(Section banyan) {
+        return from(banyan, UnaryOperator.identity());
+    }
+
+    /** Reads {@code banyan}, and lets {@code network} wrap the configured emulation. */
+    public static NodeSettings from(Section banyan, UnaryOperator<EmulatedNetwork> network) {
+        Section bulk = banyan.section("bulk");
+        // First, so that an unedited template is rejected for its name.
+        String name = nodeName(banyan);
+        GroupSettings group = GroupSettings.from(banyan);
+        EdgeSettings edge = EdgeSettings.from(banyan);
+        NodeSettings settings = new NodeSettings(
+                name,
+                name(banyan, "cluster"),
+                name(banyan, "group"),
+                banyan.optionalPath("state-directory"),
+                ListenSettings.from(banyan.section("control")),
+                SecuritySettings.from(banyan.section("security")),
+                addresses(banyan, "seed-nodes", 7350),
+                edge,
+                banyan.flag("light"),
+                logLevel(banyan),
+                HookSettings.from(banyan.section("receive")),
+                SourceSettings.from(banyan.section("receive")),
+                DeploySettings.from(banyan),
+                banyan.positiveDuration("close-timeout", Duration.ofSeconds(10)),
+                // Shorter: more is forgiven on a busy machine, and a neighbour that is really lost is given up
+                // later there. Longer: the node's own pauses are taken for failures of its neighbours.
+                banyan.durationBetween(LOCAL_PAUSE_MIN, LOCAL_PAUSE_MAX, "local-pause", Duration.ofMillis(250)),
+                LinkSettings.from(banyan.section("link"), edge.isEdge()),
+                MembershipSettings.from(banyan.section("membership")),
+                group,
+                SendSettings.from(bulk, group.fanOut()),
+                BulkSettings.from(bulk),
+                TransferSettings.from(bulk),
+                DiskPoolSettings.from(bulk.section("disk")),
+                OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
+                network.apply(PlacedNetwork.from(banyan.section("emulation"))));
+        Exposure.check(banyan, settings);
+        if (settings.sources().requireSignature()
+                && settings.security().credentials().isEmpty()) {
+            throw banyan.section("receive")
+                    .bad(
+                            "require-signature",
+                            "must be off without certificates, was on; set banyan.security.certificate, key and trusted");
+        }
+        if (settings.runsHook() && settings.stateDirectory().isEmpty()) {
+            throw banyan.bad(
+                    "state-directory",
+                    "must be set when banyan.receive.hook is used, was ''; the node records pending hooks there");
+        }
+        return settings;
+    }
+
+    /** The nodes whose deployments this node follows. */
+    public List<String> deployers() {
+        return deploy.from();
+    }
+
+    /** Whether a transfer or a deployment can start the hook. */
+    boolean runsHook() {
+        return hook.isUsed() || (deploy.hasHook() && deploy.runsPrograms());
+    }
+
+    private static String nodeName(Section banyan) {
+        String name = banyan.optionalText("name");
+        if (!Names.NODE.matcher(name).matches()) {
+            throw banyan.bad(
+                    "name",
+                    "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was '"
+                            + name + "'");
+        }
+        return name;
+    }
+
+    private static String name(Section banyan, String key) {
+        String name = banyan.optionalText(key);
+        if (!GroupAddress.NAME.matcher(name).matches()) {
+            throw banyan.bad(
+                    key,
+                    "must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, was '" + name + "'");
+        }
+        return name;
+    }
+
+    private static String logLevel(Section banyan) {
+        String level = banyan.text("log-level");
+        if (!LOG_LEVELS.contains(level)) {
+            throw banyan.bad("log-level", "must be one of " + LOG_LEVELS + ", was '" + level + "'");
+        }
+        return level;
+    }
+
+    /**
+     * Reads a list of addresses in normalized form, because a node finds itself among its seeds by their text.
+     *
+     * @param usualPort for the example in the error message
+     */
+    static List<String> addresses(Section banyan, String key, int usualPort) {
+        List<String> addresses = new ArrayList<>();
+        for (String address : banyan.texts(key)) {
+            try {
+                addresses.add(DataAddress.normalized(address));
+            } catch (IllegalArgumentException e) {
+                throw banyan.bad(
+                        key,
+                        "must be addresses such as \"10.0.0.7:" + usualPort + "\" or \"[fd00::7]:" + usualPort
+                                + "\", was '" + address + "'");
+            }
+        }
+        return List.copyOf(addresses);
+    }
+}

@@ -1,0 +1,162 @@
+package dev.banyan.overlay.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.link.Hosts;
+import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.membership.Membership;
+import dev.banyan.overlay.membership.VersionCheck;
+import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.tree.config.ApplicationLoader;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.WireVersions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The configuration of a node's ActorSystem: what Banyan needs of Pekko over Pekko's defaults, isolated from the application's. */
+public final class PekkoConfig {
+    /** Pekko's defaults, whatever the reference.conf of another library says; and the JVM belongs to the application. */
+    private static final Config ISOLATION = ConfigFactory.parseString("""
+            pekko {
+              jvm-exit-on-fatal-error = off
+              extensions = []
+              actor.typed.extensions = []
+              cluster.seed-nodes = []
+              cluster.min-nr-of-members = 1
+            }
+            """);
+
+    private static final Config BASE =
+            ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-pekko.conf");
+    private static final Config LIGHT =
+            ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-light.conf");
+
+    private static final String EXTENSIONS = "pekko.library-extensions";
+
+    /** An edge node serializes nothing with Pekko, and that extension would load the serializers of remoting and the cluster. */
+    private static final List<String> LOADED_ON_DEMAND = List.of(
+            "org.apache.pekko.serialization.SerializationExtension$", "org.apache.pekko.stream.SystemMaterializer$");
+
+    private static final String JACKSON_MODULES = "pekko.serialization.jackson.jackson-modules";
+
+    /** No message has a Scala type. The module is slow to load, and applications may exclude it. */
+    private static final String SCALA_MODULE = "com.fasterxml.jackson.module.scala.DefaultScalaModule";
+
+    private PekkoConfig() {}
+
+    /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
+    public static Config light(Config config) {
+        return Section.at(config, "banyan").flag("light")
+                ? ConfigFactory.parseString("banyan { link.shared = on, bulk.disk.shared = on }")
+                        .withFallback(config)
+                : config;
+    }
+
+    /**
+     * Whatever {@code banyan.pekko} says wins over all else, except that its cluster roles are added.
+     *
+     * @param port to listen on; 0 for any free one
+     */
+    public static Config of(NodeSettings settings, int port, Config config) {
+        ListenSettings control = settings.control();
+        Config needed = ConfigFactory.parseMap(Map.of(
+                "pekko.remote.artery.canonical.hostname",
+                Hosts.inUri(control.advertisedHost()),
+                "pekko.remote.artery.canonical.port",
+                control.advertisedPort() == 0 ? port : control.advertisedPort(),
+                "pekko.remote.artery.bind.hostname",
+                Hosts.inUri(control.host()),
+                "pekko.remote.artery.bind.port",
+                port,
+                "pekko.cluster.app-version",
+                BuildVersion.get(),
+                VersionCheck.KEY,
+                WireVersions.OWN.toString()));
+        Config complete = over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        return without(complete, JACKSON_MODULES, List.of(SCALA_MODULE));
+    }
+
+    /** The configuration of an edge node's local ActorSystem. */
+    public static Config ofEdge(NodeSettings settings, Config config) {
+        Config local = over(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
+        return without(local, EXTENSIONS, LOADED_ON_DEMAND);
+    }
+
+    private static Config without(Config config, String key, List<String> unwanted) {
+        List<String> kept = config.getStringList(key).stream()
+                .filter(entry -> !unwanted.contains(entry))
+                .toList();
+        return config.withValue(key, ConfigValueFactory.fromIterable(kept));
+    }
+
+    private static Config over(Config needed, NodeSettings settings, Config config) {
+        return config.getConfig("banyan.pekko")
+                .atPath("pekko")
+                .withFallback(needed)
+                .withFallback(
+                        settings.security().credentials().isPresent()
+                                ? ConfigFactory.parseString("pekko.remote.artery.transport = tls-tcp")
+                                : ConfigFactory.empty())
+                .withFallback(settings.light() ? LIGHT : ConfigFactory.empty())
+                .withFallback(BASE)
+                .withFallback(setInCode(config))
+                .withFallback(config.withOnlyPath("banyan"))
+                .withFallback(ISOLATION)
+                .withFallback(defaults())
+                .resolve();
+    }
+
+    /** Roles that the application sets are added to Banyan's own, without which a node counts as one of an earlier release. */
+    private static ConfigValue roles(NodeSettings settings, Config config) {
+        List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
+        if (config.hasPath("banyan.pekko.cluster.roles")) {
+            roles.addAll(config.getStringList("banyan.pekko.cluster.roles"));
+        }
+        return ConfigValueFactory.fromIterable(roles);
+    }
+
+    /** A standalone node owns its JVM: system properties are meant for it, and after a fatal error it exits, to be restarted. */
+    static OverlaySettings standalone(OverlaySettings settings) {
+        OverlaySettings own = settings.with("pekko.jvm-exit-on-fatal-error", true);
+        for (Map.Entry<String, ConfigValue> property :
+                ConfigFactory.systemProperties().withOnlyPath("pekko").entrySet()) {
+            own = own.with(property.getKey(), property.getValue().unwrapped());
+        }
+        return own;
+    }
+
+    /** A key of Pekko that is set by {@link OverlaySettings#with} can only be meant for this node. */
+    private static Config setInCode(Config config) {
+        return setInCode(config.withOnlyPath("pekko").root()).toConfig();
+    }
+
+    /** Walks the tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start. */
+    private static ConfigObject setInCode(ConfigObject section) {
+        ConfigObject meant = ConfigFactory.empty().root();
+        for (Map.Entry<String, ConfigValue> entry : section.entrySet()) {
+            ConfigValue value = entry.getValue();
+            if (value instanceof ConfigObject inner) {
+                ConfigObject below = setInCode(inner);
+                meant = below.isEmpty() ? meant : meant.withValue(entry.getKey(), below);
+            } else if (value.valueType() != ConfigValueType.NULL
+                    && value.origin().description().equals(Section.SET_BY_APPLICATION)) {
+                meant = meant.withValue(entry.getKey(), value);
+            }
+        }
+        return meant;
+    }
+
+    /** Unlike {@link ConfigFactory#defaultReference}, without Pekko's keys among the system properties. */
+    private static Config defaults() {
+        return ConfigFactory.systemProperties()
+                .withoutPath("pekko")
+                .withFallback(ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.find()))
+                .resolve();
+    }
+}

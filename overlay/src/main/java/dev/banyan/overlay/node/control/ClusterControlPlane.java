@@ -1,0 +1,541 @@
+package dev.banyan.overlay.node.control;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import com.typesafe.config.Config;
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.admission.ControlGate;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.membership.CoreNodes;
+import dev.banyan.overlay.membership.Membership;
+import dev.banyan.overlay.membership.MembershipView;
+import dev.banyan.overlay.membership.ReplaceableActorRef;
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.membership.core.CoreDirectory;
+import dev.banyan.overlay.membership.core.MembershipCore;
+import dev.banyan.overlay.membership.core.MembershipEffect;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.config.PekkoConfig;
+import dev.banyan.overlay.node.config.SealedConfig;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.tree.actor.UnknownMail;
+import dev.banyan.tree.config.ApplicationLoader;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.WireVersions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.remote.RemoteTransportException;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns a core node's ActorSystem, and replaces it on the same port when the cluster has downed the node. Groups move to the
+ * new system; links and transfers run outside it and are not interrupted.
+ */
+final class ClusterControlPlane implements ControlPlane {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    /** Some minutes: nobody else has a right to the port. */
+    private static final int ATTEMPTS_MAX = 120;
+
+    /** Together a second: a few round trips between the farthest nodes. */
+    private static final int WELCOME_POLLS = 100;
+
+    private static final Duration WELCOME_POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** Longer than a round trip between the farthest nodes. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
+
+    private static final Set<MemberStatus> LEAVABLE =
+            Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
+
+    private final NodeSettings settings;
+    private final Optional<NodeTls> tls;
+    private final Config config;
+    private final ReplaceableActorRef<Membership.Command> watch;
+    private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
+    private final ExecutorService rebuilder;
+    private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
+    /** Completed when the node stops. */
+    private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
+
+    private volatile ControlSystem current;
+    private volatile MembershipView lastView = MembershipView.NONE;
+    /** Null before {@link #cluster}. */
+    private volatile @Nullable CoreNodes coreNodes;
+
+    private volatile boolean rebuilding;
+    private volatile boolean stopping;
+
+    private ClusterControlPlane(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+        this.settings = settings;
+        this.tls = tls;
+        this.config = config;
+        this.watch = new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
+        this.current = create(settings.control().port());
+        this.rebuilder = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "banyan-" + settings.name() + "-control");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /** Starts an ActorSystem, which is in no cluster yet. */
+    static ClusterControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+        return new ClusterControlPlane(settings, tls, config);
+    }
+
+    private ControlSystem create(int port) {
+        try {
+            // Twice the time of a link: Artery loses the messages of a connection that is closed.
+            ControlGate gate = new ControlGate(
+                    "control port of node " + settings.name(),
+                    tls.isPresent(),
+                    settings.link().handshakeTimeout().multipliedBy(2));
+            ActorSystemSetup setup = ActorSystemSetup.create(
+                    BootstrapSetup.create(SealedConfig.of(PekkoConfig.of(settings, port, config)))
+                            .withClassloader(ApplicationLoader.find()),
+                    unknownMail,
+                    gate);
+            ActorSystemSetup secured = tls.map(
+                            own -> setup.and(SSLEngineProviderSetup.create(system -> gate.observe(own.control()))))
+                    .orElse(setup);
+            ActorSystem<SpawnProtocol.Command> system =
+                    ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);
+            CoordinatedShutdown.get(system)
+                    .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "banyan-flush", () -> {
+                        endQuietly(system);
+                        return flushExit(system);
+                    });
+            return new ControlSystem(system);
+        } catch (RuntimeException e) {
+            throw new OverlayException("node " + settings.name() + " cannot start " + whyNotStarted(e), e);
+        }
+    }
+
+    private String whyNotStarted(RuntimeException failure) {
+        String cause = ClassUtil.getRootCause(failure).getMessage();
+        return failure instanceof RemoteTransportException
+                ? "its control channel on " + settings.control().requested()
+                        + " (banyan.control.host, banyan.control.port): " + cause
+                        + "; choose another address or port, or 0 for any free port"
+                : "its ActorSystem: " + cause
+                        + "; check banyan.pekko, and that all Pekko modules on the class path have"
+                        + " the version that Banyan depends on";
+    }
+
+    @Override
+    public ControlSystem current() {
+        return current;
+    }
+
+    @Override
+    public synchronized <T> T start(Function<ControlSystem, T> what) {
+        return what.apply(current);
+    }
+
+    @Override
+    public void startLater(Duration wait, Consumer<ControlSystem> what) {
+        CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, rebuilder)
+                .execute(() -> {
+                    synchronized (this) {
+                        if (!stopping) {
+                            what.accept(current);
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public long unknownMail() {
+        return unknownMail.sum();
+    }
+
+    /** {@code host:port} of the control channel; the same for the life of the node. */
+    String address() {
+        Address address = Cluster.get(current.system()).selfMember().address();
+        return address.getHost().get() + ":" + address.getPort().get();
+    }
+
+    @Override
+    public NodeId identity(long incarnation, String linkAddress) {
+        return new NodeId(settings.name(), incarnation, address());
+    }
+
+    @Override
+    public Optional<CoreCluster> cluster(
+            Optional<StateDirectory> state,
+            LinkService links,
+            String linkAddress,
+            LongSupplier clock,
+            Collection<GroupMember> groups) {
+        CoreDirectory directory = new CoreDirectory(
+                new CoreCluster.Core(settings.name(), address(), linkAddress),
+                state.map(StateDirectory::edgeEpoch).orElse(0L),
+                state.map(StateDirectory::members).orElse(List.of()).size(),
+                settings.seeds().stream().anyMatch(seed -> !seed.equals(address())));
+        links.speak(directory.versions());
+        CoreNodes nodes = new CoreNodes(
+                settings.name(),
+                directory,
+                clock,
+                () -> groups.stream()
+                        .flatMap(group -> group.lifecycle().session().known().stream())
+                        .anyMatch(NodeId::isEdge),
+                (epoch, versions) -> edgesChanged(epoch, versions, state, links));
+        coreNodes = nodes;
+        return Optional.of(nodes);
+    }
+
+    private void edgesChanged(long epoch, WireVersions versions, Optional<StateDirectory> state, LinkService links) {
+        LOG.info(
+                "node {}: {}",
+                settings.name(),
+                versions.equals(WireVersions.OWN)
+                        ? "the cluster was reset, and accepts nodes of earlier releases again"
+                        : "the cluster has admitted edge nodes, and refuses nodes of earlier releases from now on");
+        links.speak(versions);
+        state.ifPresent(directory -> later(() -> directory.rememberEdgeEpoch(epoch)));
+        watch.tell(new Membership.Synchronise());
+    }
+
+    @Override
+    public CompletionStage<List<String>> resetEdges() {
+        CompletionStage<List<String>> result = Objects.requireNonNull(coreNodes).resetEdges();
+        watch.tell(new Membership.Synchronise());
+        return result;
+    }
+
+    /** Runs a task on the control plane's own thread, so that it may block. */
+    private void later(Runnable task) {
+        try {
+            rebuilder.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("node {} is stopping", settings.name());
+        }
+    }
+
+    @Override
+    public void join(Node node) {
+        Optional<StateDirectory> state = node.state();
+        List<String> former = state.map(StateDirectory::members).orElse(List.of());
+        Duration firstTurn = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
+        MembershipCore core =
+                new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), firstTurn);
+        Host host = new Host(core, state, node.clock(), node.groups(), node.giveUp());
+        host.watch();
+    }
+
+    @Override
+    public void treeChanged(String group, TreeEvent event) {
+        watch.tell(new Membership.TreeChanged(group, event));
+    }
+
+    @Override
+    public synchronized void follow(Consumer<ActorSystem<?>> follower) {
+        synchronized (followers) {
+            followers.add(follower);
+            follower.accept(current.system());
+        }
+    }
+
+    @Override
+    public CompletionStage<ClusterView> view() {
+        if (rebuilding) {
+            return CompletableFuture.completedFuture(view(lastView));
+        }
+        CompletableFuture<MembershipView> answer = new CompletableFuture<>();
+        watch.tell(new Membership.Look(answer));
+        return answer.orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(view -> {
+                    lastView = view;
+                    return view(view);
+                });
+    }
+
+    private ClusterView view(MembershipView v) {
+        ClusterView.State state = stopping
+                ? ClusterView.State.LEAVING
+                : rebuilding
+                        ? ClusterView.State.REBUILDING
+                        : v.member() ? ClusterView.State.MEMBER : ClusterView.State.JOINING;
+        List<ClusterView.Member> members = new ArrayList<>();
+        v.peers()
+                .forEach(p -> members.add(
+                        new ClusterView.Member(p.name(), p.address(), p.status(), p.reachable(), p.version())));
+        String own = Cluster.get(current.system()).selfMember().status().toString();
+        members.add(new ClusterView.Member(settings.name(), address(), own, true, BuildVersion.get()));
+        members.sort(Comparator.comparing(ClusterView.Member::name).thenComparing(ClusterView.Member::address));
+        return new ClusterView(state, v.waitsFor(), settings.seeds(), members, v.obstacle(), v.othersGroups());
+    }
+
+    /** What concerns the whole node. */
+    private final class Host {
+        private final MembershipCore core;
+        private final Optional<StateDirectory> state;
+        private final LongSupplier clock;
+        private final Collection<GroupMember> groups;
+        private final Consumer<String> giveUp;
+
+        Host(
+                MembershipCore core,
+                Optional<StateDirectory> state,
+                LongSupplier clock,
+                Collection<GroupMember> groups,
+                Consumer<String> giveUp) {
+            this.core = core;
+            this.state = state;
+            this.clock = clock;
+            this.groups = groups;
+            this.giveUp = giveUp;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // asks whether this very system has been replaced
+        void watch() {
+            ControlSystem watched = current;
+            watched.system().getWhenTerminated().thenRun(() -> {
+                if (current == watched && !rebuilding && !stopping) {
+                    giveUp.accept("its control plane terminated unexpectedly; check the log and restart the node");
+                }
+            });
+            watch.deliverTo(current.spawn(
+                    Membership.create(
+                            new Membership.Wiring(core, Objects.requireNonNull(coreNodes), this::order, clock)),
+                    Membership.ACTOR_NAME));
+        }
+
+        private void order(MembershipEffect effect) {
+            if (effect instanceof MembershipEffect.Rebuild rebuild) {
+                rebuilding = true;
+                later(() -> rebuild(rebuild.cause()));
+            } else if (effect instanceof MembershipEffect.GiveUp gaveUp) {
+                giveUp.accept(gaveUp.reason());
+            } else if (effect instanceof MembershipEffect.Restored restored) {
+                restored(restored);
+            } else if (effect instanceof MembershipEffect.Remember remember && state.isPresent()) {
+                later(() -> state.get().remember(remember.addresses()));
+            }
+        }
+
+        private void restored(MembershipEffect.Restored restored) {
+            Duration absence = Duration.ofNanos(restored.absenceNanos());
+            LOG.info(
+                    "node {} rejoined its cluster ({} other members) after {}",
+                    settings.name(),
+                    restored.members() - 1,
+                    Durations.rounded(absence));
+            tellGroups(new OverlayEvent.ControlRestored(Instant.now(), restored.members(), absence));
+        }
+
+        private void tellGroups(OverlayEvent event) {
+            groups.forEach(group -> group.eventLog().publish(event));
+        }
+
+        private void rebuild(String cause) {
+            try {
+                synchronized (ClusterControlPlane.this) {
+                    if (!stopping) {
+                        replace(cause);
+                    }
+                }
+            } catch (RuntimeException e) {
+                LOG.error("node {}: its control plane could not be rebuilt", settings.name(), e);
+                giveUp.accept("its control plane could not be rebuilt: " + e + "; restart the node");
+            }
+        }
+
+        private void replace(String cause) {
+            LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
+            tellGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
+            int port = boundPort();
+            List<GroupMember> moving =
+                    groups.stream().filter(group -> !group.lifecycle().isLeft()).toList();
+            suspend(moving);
+            while (!stop(current, settings.closeTimeout())) {
+                LOG.warn("node {}: waiting for the previous ActorSystem to terminate", settings.name());
+            }
+            Optional<ControlSystem> next = createWithRetries(port);
+            next.ifPresent(system -> resume(system, moving));
+            rebuilding = false;
+        }
+
+        /** Groups go on even if the node is to stop by now: they leave as they would have before. */
+        private void resume(ControlSystem system, List<GroupMember> moving) {
+            current = system;
+            watch();
+            moving.forEach(group -> group.lifecycle().resume(system));
+            synchronized (followers) {
+                followers.forEach(follower -> follower.accept(system.system()));
+            }
+        }
+
+        private void suspend(List<GroupMember> moving) {
+            ActorRef<Membership.Command> watcher = watch.hold();
+            List<CompletableFuture<Done>> suspended = new ArrayList<>();
+            suspended.add(AskPattern.<Membership.Command, Done>ask(
+                            watcher, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
+                    .toCompletableFuture());
+            moving.forEach(group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
+            for (CompletableFuture<Done> one : suspended) {
+                if (!await(one, ControlSystem.ASK_TIMEOUT.multipliedBy(2))) {
+                    LOG.error(
+                            "node {}: an actor did not hand over its state in time; its pending messages may be lost",
+                            settings.name());
+                }
+            }
+        }
+    }
+
+    /** Where the one that runs listens; without an advertised port it is the one that others know. */
+    private int boundPort() {
+        Address known = Cluster.get(current.system()).selfMember().address();
+        boolean any = settings.control().port() == 0 && settings.control().advertisedPort() == 0;
+        return any ? known.getPort().get() : settings.control().port();
+    }
+
+    /** The old socket may linger for a moment, or somebody else may have taken the port. Empty if the node is to stop meanwhile. */
+    private Optional<ControlSystem> createWithRetries(int port) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return Optional.of(create(port));
+            } catch (OverlayException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+                LOG.warn("{}; retrying in {}", e.getMessage(), Durations.text(RETRY));
+                LockSupport.parkNanos(RETRY.toNanos());
+                if (stopping) {
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    @Override
+    public void beginStop() {
+        stopping = true;
+        watch.tell(new Membership.Leaving(joinRequested));
+        synchronized (this) {
+            rebuilder.shutdown();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Done> leave() {
+        ActorSystem<?> system = current.system();
+        Cluster cluster = Cluster.get(system);
+        awaitWelcome(cluster);
+        return LEAVABLE.contains(cluster.selfMember().status())
+                ? CoordinatedShutdown.get(system)
+                        .runAll(CoordinatedShutdown.clusterLeavingReason())
+                        .toCompletableFuture()
+                : CompletableFuture.completedFuture(Done.getInstance());
+    }
+
+    /** A seed may have admitted this node already. If the node stopped before the response arrived, it would stay a member until it is downed. */
+    private void awaitWelcome(Cluster cluster) {
+        for (int i = 0;
+                i < WELCOME_POLLS
+                        && joinRequested.getNow(true)
+                        && cluster.selfMember().status().equals(MemberStatus.removed());
+                i++) {
+            LockSupport.parkNanos(WELCOME_POLL_INTERVAL.toNanos());
+        }
+    }
+
+    @Override
+    public void terminate(Duration timeout) {
+        watch.close();
+        stop(current, timeout);
+    }
+
+    /**
+     * Completes when the two possible next leaders have received this node's confirmation of its exit, which lets them remove it at once.
+     * Artery's own flush is kept short, because it waits for its whole timeout once any peer has stopped.
+     */
+    private static CompletionStage<Done> flushExit(ActorSystem<?> system) {
+        CompletableFuture<?>[] roundTrips = StreamSupport.stream(
+                        Cluster.get(system).state().getMembers().spliterator(), false)
+                .filter(member -> member.status().equals(MemberStatus.up()))
+                .limit(2)
+                .map(member -> system.classicSystem()
+                        .actorSelection(member.address() + "/user")
+                        .resolveOne(FLUSH_TIMEOUT)
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(roundTrips).handle((done, failure) -> Done.getInstance());
+    }
+
+    /** Pekko warns of each connection that it closes with the system; whoever debugs it hears of that still. */
+    private static void endQuietly(ActorSystem<?> system) {
+        EventStream log = system.classicSystem().eventStream();
+        if (log.logLevel() < Logging.DebugLevel()) {
+            log.setLogLevel(Logging.ErrorLevel());
+        }
+    }
+
+    /** Returns whether all actors have stopped in time. */
+    private boolean stop(ControlSystem ending, Duration timeout) {
+        ActorSystem<?> system = ending.system();
+        endQuietly(system);
+        system.terminate();
+        boolean ended = await(system.getWhenTerminated().toCompletableFuture(), timeout);
+        if (!ended) {
+            LOG.warn("node {}: its ActorSystem did not terminate within {}", settings.name(), Durations.text(timeout));
+        }
+        return ended;
+    }
+
+    private static boolean await(CompletableFuture<?> future, Duration timeout) {
+        try {
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

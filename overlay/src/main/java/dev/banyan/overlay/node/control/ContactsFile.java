@@ -1,0 +1,67 @@
+package dev.banyan.overlay.node.control;
+
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.seed.core.SeedAddress;
+import dev.banyan.tree.config.Names;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The format of the file {@code contacts} in a state directory: a line with the format version, a line with the edge seeds that were configured,
+ * and a line {@code NAME HOST:PORT} for each contact.
+ */
+final class ContactsFile {
+    private static final String FORMAT = "banyan-contacts 1";
+    private static final String SEEDS = "seeds";
+
+    private ContactsFile() {}
+
+    static String write(List<String> seeds, List<SeedAddress> contacts) {
+        StringBuilder text = new StringBuilder(FORMAT).append('\n').append(SEEDS);
+        seeds.forEach(seed -> text.append(' ').append(seed));
+        text.append('\n');
+        for (SeedAddress contact : contacts) {
+            // Peers supply both parts, so only what reads back as the same contact is written.
+            contact.name()
+                    .map(name -> name + " " + contact.address())
+                    .filter(line -> contact(line).equals(Optional.of(contact)))
+                    .ifPresent(line -> text.append(line).append('\n'));
+        }
+        return text.toString();
+    }
+
+    /**
+     * Returns the contacts, skipping damaged lines. Returns none if all seeds have been replaced: the node may have been moved to another
+     * deployment, and must not connect it to the former one.
+     *
+     * @throws IllegalArgumentException if the format is unknown
+     */
+    static List<SeedAddress> read(List<String> lines, List<String> seeds) {
+        if (lines.size() < 2 || !lines.get(0).equals(FORMAT)) {
+            throw new IllegalArgumentException("it does not start with '" + FORMAT + "'");
+        }
+        List<String> former = Arrays.stream(lines.get(1).split(" ", -1)).skip(1).toList();
+        if (!former.isEmpty() && !seeds.isEmpty() && Collections.disjoint(former, seeds)) {
+            return List.of();
+        }
+        List<SeedAddress> contacts = new ArrayList<>();
+        lines.subList(2, lines.size()).forEach(line -> contact(line).ifPresent(contacts::add));
+        return contacts;
+    }
+
+    private static Optional<SeedAddress> contact(String line) {
+        String[] fields = line.split(" ", -1);
+        if (fields.length != 2 || !Names.NODE.matcher(fields[0]).matches()) {
+            return Optional.empty();
+        }
+        try {
+            DataAddress.parse(fields[1]);
+            return Optional.of(SeedAddress.of(fields[0], fields[1]));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

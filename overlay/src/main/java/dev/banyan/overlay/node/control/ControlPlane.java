@@ -1,0 +1,100 @@
+package dev.banyan.overlay.node.control;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.mail.MailService;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Owns a node's ActorSystem: a member of a Pekko cluster on a core node, and a local one on an edge node. Any thread. */
+public interface ControlPlane {
+    /**
+     * The parts of a started node.
+     *
+     * @param groups a live view of the node's groups
+     * @param giveUp stops the node, with the reason
+     */
+    record Node(
+            NodeId self,
+            Optional<StateDirectory> state,
+            LongSupplier clock,
+            Collection<GroupMember> groups,
+            MailService mail,
+            Consumer<String> giveUp) {}
+
+    /**
+     * Starts the ActorSystem for the node's role.
+     *
+     * @throws dev.banyan.overlay.OverlayException if it cannot start
+     */
+    static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+        Dependencies.check(settings.edge().isEdge());
+        return settings.edge().isEdge()
+                ? EdgeControlPlane.start(settings, config)
+                : ClusterControlPlane.start(settings, tls, config);
+    }
+
+    /** Returns an identity of this node, which accepts links at {@code linkAddress}. */
+    NodeId identity(long incarnation, String linkAddress);
+
+    /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
+    Optional<CoreCluster> cluster(
+            Optional<StateDirectory> state,
+            LinkService links,
+            String linkAddress,
+            LongSupplier clock,
+            Collection<GroupMember> groups);
+
+    /** See {@code OverlayNode.resetEdges}. */
+    CompletionStage<List<String>> resetEdges();
+
+    /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
+    void join(Node node);
+
+    /** The current ActorSystem, which may be about to be replaced. */
+    ControlSystem current();
+
+    /** Runs a task with the current ActorSystem, after any replacement that is in progress. Tasks do not overlap. */
+    <T> T start(Function<ControlSystem, T> task);
+
+    /** As {@link #start}, after a delay and on another thread; not at all if the node stops first. Does not block. */
+    void startLater(Duration wait, Consumer<ControlSystem> task);
+
+    /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
+    void follow(Consumer<ActorSystem<?>> follower);
+
+    /** Reports a change of a group's tree. */
+    void treeChanged(String group, TreeEvent event);
+
+    /** Returns the node's view of its cluster. */
+    CompletionStage<ClusterView> view();
+
+    /** The number of messages of unknown kinds that have arrived on the control channel. */
+    long unknownMail();
+
+    /** The node is stopping, and no longer rejoins its cluster. Waits for a replacement that is in progress. */
+    void beginStop();
+
+    /** Leaves the cluster gracefully. */
+    CompletableFuture<Done> leave();
+
+    /** Terminates the ActorSystem without notifying other nodes, and waits at most {@code timeout} for it. */
+    void terminate(Duration timeout);
+}

@@ -1,0 +1,67 @@
+package dev.banyan.overlay.node.control;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.handshake.Identity;
+import dev.banyan.overlay.mail.EdgeSeedCheck;
+import dev.banyan.overlay.membership.SeedCheck;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.config.PekkoConfig;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/** Contacts seed nodes as a joining node would, from a temporary control channel or link service that joins nothing. */
+public final class SeedProbe {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private SeedProbe() {}
+
+    /**
+     * Probes the seeds concurrently. Blocks for several seconds.
+     *
+     * @param config the node's configuration; a core node's control port is bound during the call
+     * @param seeds control addresses for a core node, link addresses for an edge node
+     * @param clock compared with the clocks of the seeds
+     * @throws dev.banyan.overlay.OverlayException if the control port cannot be bound
+     */
+    public static List<SeedCheck.Seen> run(Config config, List<String> seeds, InstantSource clock) {
+        Section banyan = Section.at(config, "banyan");
+        NodeSettings settings = NodeSettings.from(banyan);
+        Optional<NodeTls> tls = NodeTls.of(banyan.section("security"), settings.name());
+        if (settings.edge().isEdge()) {
+            return ofEdge(settings, tls, seeds);
+        }
+        try {
+            ClusterControlPlane control = ClusterControlPlane.start(settings, tls, PekkoConfig.light(config));
+            try {
+                return SeedCheck.look(
+                        control.current(), control.address(), seeds, tls.map(own -> own::distrust), clock);
+            } finally {
+                control.beginStop();
+                control.terminate(STOP_TIMEOUT);
+            }
+        } finally {
+            tls.ifPresent(NodeTls::close);
+        }
+    }
+
+    private static List<SeedCheck.Seen> ofEdge(NodeSettings settings, Optional<NodeTls> tls, List<String> seeds) {
+        // An identity that no running node has, so that the probe does not displace that node's mail link.
+        NodeId self = NodeId.edge(settings.name(), 0, "probe.invalid:1");
+        try (LinkService links = LinkService.startOutbound(new LinkService.Wiring(
+                settings.link(),
+                new Identity(settings.cluster(), self),
+                tls,
+                offered -> {},
+                EmulatedNetwork.NONE,
+                System::nanoTime))) {
+            return EdgeSeedCheck.run(links, seeds);
+        }
+    }
+}

@@ -1,0 +1,320 @@
+package dev.banyan.overlay.node.control;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.membership.core.CoreGreeting;
+import dev.banyan.overlay.seed.core.SeedAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node remembers from one life to the next, in a directory of its own: a lock, so that it runs once, its incarnation, and
+ * the members of its cluster, so that it finds them again when its seeds are gone.
+ * Blocking.
+ */
+public final class StateDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
+    private static final int TEXT_MAX = 64;
+    private static final long MEMBERS_BYTES_MAX = 32 << 20;
+
+    private static final long CONTACTS_BYTES_MAX = 64 << 10;
+
+    private static final String EDGES_FORMAT = "banyan-edges 1";
+    private static final String CORES_FORMAT = "banyan-cores 1";
+
+    private final Path directory;
+    private final FileChannel guard;
+    private final FileChannel lockFile;
+
+    private StateDirectory(Path directory, FileChannel guard, FileChannel lockFile) {
+        this.guard = guard;
+        this.directory = directory;
+        this.lockFile = lockFile;
+    }
+
+    /**
+     * Takes a directory for a node until it is closed.
+     *
+     * @param directory must exist
+     * @throws OverlayException if another node has it, of this process or another one, or it cannot be written
+     */
+    public static StateDirectory take(Path directory, String node) {
+        Path real = real(directory);
+        FileChannel guard = guard(directory, node);
+        try {
+            return new StateDirectory(real, guard, locked(directory, node));
+        } catch (RuntimeException e) {
+            release(guard, directory);
+            throw e;
+        }
+    }
+
+    /**
+     * Excludes other nodes of this JVM, whatever their class loader, before they open the lock file: closing any descriptor of a file
+     * releases the lock that the process holds on it. The JVM's own table of locks is not affected by that. The guard is a shared lock,
+     * so it does not concern other processes.
+     */
+    private static FileChannel guard(Path directory, String node) {
+        Path file = directory.resolve("lock.jvm");
+        try {
+            FileChannel channel = open(file);
+            try {
+                channel.tryLock(0, Long.MAX_VALUE, true);
+                return channel;
+            } catch (OverlappingFileLockException e) {
+                channel.close();
+                throw taken(
+                        directory, node, Long.toString(ProcessHandle.current().pid()));
+            }
+        } catch (IOException e) {
+            throw cannot("lock", file, e);
+        }
+    }
+
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    /** Several paths may lead to one directory. */
+    private static Path real(Path directory) {
+        try {
+            return directory.toRealPath();
+        } catch (IOException e) {
+            throw cannot("find", directory, e);
+        }
+    }
+
+    private static FileChannel locked(Path directory, String node) {
+        Path file = directory.resolve("lock");
+        try {
+            FileChannel channel = open(file);
+            if (channel.tryLock() == null) {
+                String holder = read(channel);
+                channel.close();
+                throw taken(directory, node, holder);
+            }
+            channel.truncate(0);
+            channel.write(
+                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)));
+            return channel;
+        } catch (IOException e) {
+            throw cannot("lock", file, e);
+        }
+    }
+
+    private static OverlayException taken(Path directory, String node, String holder) {
+        return new OverlayException("node " + node + " cannot start: its state directory " + directory.toAbsolutePath()
+                + " (banyan.state-directory) is locked by "
+                + (holder.isEmpty() ? "another process" : "process " + holder)
+                + "; stop that node, or give this one its own name and state directory");
+    }
+
+    private static String read(FileChannel channel) throws IOException {
+        ByteBuffer text = ByteBuffer.allocate(TEXT_MAX);
+        channel.read(text, 0);
+        return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
+    }
+
+    private static OverlayException cannot(String what, Path file, IOException e) {
+        return new OverlayException(
+                "cannot " + what + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
+                        + "; make the directory writable for this user, or choose another one",
+                e);
+    }
+
+    /**
+     * The incarnation of the life that begins now: larger than that of any life before, also when the clock was set back.
+     *
+     * @param nowMillis by the clock
+     */
+    public long nextIncarnation(long nowMillis) {
+        Path file = directory.resolve("incarnation");
+        try {
+            long next = Math.max(nowMillis, last(file) + 1);
+            replace(file, Long.toString(next));
+            return next;
+        } catch (IOException e) {
+            throw cannot("write", file, e);
+        }
+    }
+
+    /** Addresses of the members known last; whatever cannot be read is no address. */
+    public List<String> members() {
+        Path file = directory.resolve("members");
+        try {
+            return Files.exists(file) && Files.size(file) <= MEMBERS_BYTES_MAX
+                    ? Files.readAllLines(file).stream()
+                            .filter(StateDirectory::isAddress)
+                            .toList()
+                    : List.of();
+        } catch (IOException e) {
+            LOG.warn("cannot read the saved member list {}: {}; contacting only the seeds", file, e.toString());
+            return List.of();
+        }
+    }
+
+    private static boolean isAddress(String line) {
+        try {
+            DataAddress.parse(line);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Keeps the members known now for the next life; what cannot be kept is only logged. */
+    void remember(List<String> members) {
+        Path file = directory.resolve("members");
+        try {
+            replace(file, String.join("\n", members));
+        } catch (IOException e) {
+            LOG.warn("cannot save the member list {}: {}", file, e.toString());
+        }
+    }
+
+    /** Returns the contacts that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
+    public List<SeedAddress> contacts(List<String> seeds) {
+        Path file = directory.resolve("contacts");
+        try {
+            return Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX
+                    ? ContactsFile.read(Files.readAllLines(file), seeds)
+                    : List.of();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("cannot read the saved contacts {}: {}; contacting only the seeds", file, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
+    public synchronized void rememberContacts(List<String> seeds, List<SeedAddress> contacts) {
+        Path file = directory.resolve("contacts");
+        try {
+            // After close, the directory may belong to another node.
+            if (lockFile.isOpen()) {
+                replace(file, ContactsFile.write(seeds, contacts));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot save the contacts {}: {}", file, e.toString());
+        }
+    }
+
+    /** Returns what {@link #rememberEdgeEpoch} has saved; 0 if the file is missing or unreadable, since the cluster knows it too. */
+    long edgeEpoch() {
+        Path file = directory.resolve("edges");
+        try {
+            if (!Files.exists(file)) {
+                return 0;
+            }
+            List<String> lines = Files.size(file) <= TEXT_MAX ? Files.readAllLines(file) : List.of();
+            if (lines.size() == 2
+                    && lines.get(0).equals(EDGES_FORMAT)
+                    && lines.get(1).matches("[0-9]{1,14}")) {
+                return Long.parseLong(lines.get(1));
+            }
+            LOG.warn("ignoring {}: it must contain the line '{}' and a number", file, EDGES_FORMAT);
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+        }
+        return 0;
+    }
+
+    /** Saves whether the cluster has admitted edge nodes; see {@link CoreGreeting#edgeEpoch}. A failure is only logged. */
+    synchronized void rememberEdgeEpoch(long epoch) {
+        Path file = directory.resolve("edges");
+        try {
+            if (lockFile.isOpen()) {
+                replace(file, EDGES_FORMAT + "\n" + epoch + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot save {}: {}", file, e.toString());
+        }
+    }
+
+    /** Returns what {@link #rememberCores} has saved; none if the file is missing or unreadable. */
+    public List<String> cores() {
+        Path file = directory.resolve("cores");
+        try {
+            List<String> lines =
+                    Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX ? Files.readAllLines(file) : List.of();
+            return lines.indexOf(CORES_FORMAT) == 0
+                    ? lines.stream().filter(StateDirectory::isAddress).toList()
+                    : List.of();
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+            return List.of();
+        }
+    }
+
+    /** Saves the link addresses of the other core nodes, which are asked for revocations at the next start. A failure is only logged. */
+    public synchronized void rememberCores(List<String> addresses) {
+        Path file = directory.resolve("cores");
+        try {
+            if (lockFile.isOpen()) {
+                replace(file, CORES_FORMAT + "\n" + String.join("\n", addresses) + "\n");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot save {}: {}", file, e.toString());
+        }
+    }
+
+    private void replace(Path file, String text) throws IOException {
+        Path fresh = directory.resolve(file.getFileName() + ".new");
+        try (FileChannel channel = FileChannel.open(
+                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static long last(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        String text = Files.size(file) > TEXT_MAX
+                ? "more than a number"
+                : Files.readString(file).strip();
+        if (text.isEmpty()) {
+            LOG.warn("{} is empty, possibly after a power failure; deriving the incarnation from the clock", file);
+            return 0;
+        }
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new OverlayException(
+                    file.toAbsolutePath() + " must contain a number, was '" + text
+                            + "'; delete it, unless this node has run with a clock that was ahead",
+                    e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        try {
+            release(lockFile, directory);
+        } finally {
+            release(guard, directory);
+        }
+    }
+
+    private static void release(FileChannel lock, Path directory) {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            throw cannot("release the lock of", directory, e);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.banyan.overlay.node.time;
+
+import dev.banyan.overlay.link.LinkService;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The clock of an edge node, which follows the {@link LoopProgress} of its event loops. Nodes that share the loop of their groups share its ticks. */
+public final class LoopClock implements NodeClock {
+    /** An idle loop ticks this many times less often. */
+    private static final int IDLE_SLOWDOWN = 8;
+
+    /** Guarded by itself. */
+    private static final Map<Key, Ticker> TICKERS = new HashMap<>();
+
+    private static final LongSupplier SOURCE = System::nanoTime;
+
+    private record Key(EventLoop loop, long tickNanos) {}
+
+    /** @param before the loop's pauses before this node started */
+    private record Following(Ticker ticker, LinkService links, RunningClock.Pauses before, long offsetNanos) {}
+
+    private final long tickNanos;
+    private final Consumer<Duration> paused;
+    private volatile @Nullable Following following;
+
+    /** The time that was lost while the clock followed the loop. */
+    private volatile long lostNanos;
+
+    /**
+     * @param pause the clock stops when the loop has not ticked for this long
+     * @param paused receives the length of each such stop, on an event loop
+     */
+    public LoopClock(Duration pause, Consumer<Duration> paused) {
+        this.tickNanos = pause.toNanos() / 2;
+        this.paused = paused;
+    }
+
+    @Override
+    public long getAsLong() {
+        Following current = following;
+        return current == null
+                ? SOURCE.getAsLong() - lostNanos
+                : current.ticker().progress.time(SOURCE) + current.offsetNanos();
+    }
+
+    @Override
+    public void start(ScheduledExecutorService timer, LinkService links) {
+        synchronized (TICKERS) {
+            Ticker ticker = TICKERS.computeIfAbsent(new Key(links.groupLoop(), tickNanos), Ticker::new);
+            long loopNanos = ticker.progress.time(SOURCE);
+            following = new Following(ticker, links, ticker.progress.pauses(), SOURCE.getAsLong() - loopNanos);
+            ticker.clocks.add(this);
+            if (ticker.clocks.size() == 1) {
+                ticker.schedule(0);
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        synchronized (TICKERS) {
+            Following current = following;
+            if (current != null) {
+                lostNanos = SOURCE.getAsLong() - getAsLong();
+                following = null;
+                current.ticker().clocks.remove(this);
+                if (current.ticker().clocks.isEmpty()) {
+                    TICKERS.remove(current.ticker().key);
+                }
+            }
+        }
+    }
+
+    @Override
+    public RunningClock.Pauses pauses() {
+        Following current = following;
+        if (current == null) {
+            return new RunningClock.Pauses(0, 0);
+        }
+        RunningClock.Pauses all = current.ticker().progress.pauses();
+        return new RunningClock.Pauses(
+                all.count() - current.before().count(),
+                all.nanos() - current.before().nanos());
+    }
+
+    @Override
+    public boolean isStarved() {
+        Following current = following;
+        return current != null && current.ticker().progress.isStarved();
+    }
+
+    private boolean isIdle() {
+        Following current = following;
+        return current == null || current.links().isIdle();
+    }
+
+    /** Ticks on one loop for as long as it has clocks. */
+    private static final class Ticker {
+        final Key key;
+        final LoopProgress progress;
+        final List<LoopClock> clocks = new CopyOnWriteArrayList<>();
+
+        Ticker(Key key) {
+            this.key = key;
+            this.progress = new LoopProgress(SOURCE.getAsLong(), key.tickNanos());
+        }
+
+        void schedule(long delayNanos) {
+            try {
+                var unused = key.loop().schedule(this::due, delayNanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                // The node is stopping, and its clock stops following the loop next.
+            }
+        }
+
+        /** Unless the nodes are idle, a tick also passes through a loop for files, since those carry mail and accept connections. */
+        private void due() {
+            boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
+            Optional<Following> any = clocks.stream().findFirst().map(clock -> clock.following);
+            try {
+                if (!idle && any.isPresent()) {
+                    any.get().links().anyLoop().execute(() -> tick(false));
+                    return;
+                }
+            } catch (RejectedExecutionException e) {
+                // The node is stopping; the time must run on until it has.
+            }
+            tick(idle);
+        }
+
+        private void tick(boolean idle) {
+            long periodNanos = idle ? IDLE_SLOWDOWN * key.tickNanos() : key.tickNanos();
+            long stoppedNanos = progress.tick(SOURCE.getAsLong(), periodNanos);
+            clocks.stream().findFirst().ifPresent(first -> {
+                schedule(periodNanos);
+                if (stoppedNanos > key.tickNanos()) {
+                    first.paused.accept(Duration.ofNanos(stoppedNanos));
+                }
+            });
+        }
+    }
+}

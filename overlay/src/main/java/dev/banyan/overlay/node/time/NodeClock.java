@@ -1,0 +1,19 @@
+package dev.banyan.overlay.node.time;
+
+import dev.banyan.overlay.link.LinkService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+
+/** A node's monotonic time in nanoseconds, without the periods in which the node could not run. Any thread. */
+public interface NodeClock extends LongSupplier {
+    /** Starts watching for such periods. Call it once. */
+    void start(ScheduledExecutorService timer, LinkService links);
+
+    void stop();
+
+    /** The periods that were left out since the start. */
+    RunningClock.Pauses pauses();
+
+    /** Whether the node is persistently short of CPU time, and should do less. */
+    boolean isStarved();
+}

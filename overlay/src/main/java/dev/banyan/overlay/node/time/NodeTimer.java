@@ -1,0 +1,143 @@
+package dev.banyan.overlay.node.time;
+
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Creates the timers of a node. A timer has one thread, which sleeps until its next task is due. With {@code
+ * banyan.light}, all timers of the JVM share that thread, so tasks must not block.
+ */
+public final class NodeTimer {
+    /** The shared thread ends this long after its last task, so that it does not outlive the nodes. */
+    private static final long IDLE_SECONDS = 30;
+
+    private static final ScheduledThreadPoolExecutor SHARED = executor(daemon("banyan-shared-timer"));
+
+    private NodeTimer() {}
+
+    /** Returns the timer for the tasks of a node outside its ActorSystem. The caller shuts it down. */
+    public static ScheduledExecutorService of(String node, boolean shared) {
+        return of(daemon("banyan-" + node + "-timer"), shared);
+    }
+
+    /** Returns a timer that the caller shuts down. A shared timer does not use {@code threads}. */
+    public static ScheduledExecutorService of(ThreadFactory threads, boolean shared) {
+        return shared ? new Lease() : executor(threads);
+    }
+
+    /**
+     * Returns the shortest delay of at least {@code delayNanos} that ends on a multiple of {@code gridNanos}. Tasks
+     * that are due at the same multiple wake their thread only once.
+     */
+    public static long alignedDelay(long nowNanos, long delayNanos, long gridNanos) {
+        return delayNanos + Math.floorMod(-(nowNanos + delayNanos), gridNanos);
+    }
+
+    private static ThreadFactory daemon(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    private static ScheduledThreadPoolExecutor executor(ThreadFactory threads) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, threads);
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** One owner's use of the shared thread. After a shutdown, its tasks are dropped when they become due. */
+    private static final class Lease extends AbstractExecutorService implements ScheduledExecutorService {
+        private volatile boolean ended;
+
+        private ScheduledThreadPoolExecutor shared() {
+            if (ended) {
+                throw new RejectedExecutionException("the timer has been shut down");
+            }
+            return SHARED;
+        }
+
+        /** Throwing also ends a periodic task. */
+        private void cancelIfEnded() {
+            if (ended) {
+                throw new CancellationException("the timer has been shut down");
+            }
+        }
+
+        private Runnable guarded(Runnable task) {
+            return () -> {
+                cancelIfEnded();
+                task.run();
+            };
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            shared().execute(guarded(task));
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            return schedule(Executors.callable(task), delay, unit);
+        }
+
+        @Override
+        public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+            return shared().schedule(
+                            () -> {
+                                cancelIfEnded();
+                                return task.call();
+                            },
+                            delay,
+                            unit);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long first, long period, TimeUnit unit) {
+            return shared().scheduleAtFixedRate(guarded(task), first, period, unit);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+            return shared().scheduleWithFixedDelay(guarded(task), first, delay, unit);
+        }
+
+        @Override
+        public void shutdown() {
+            ended = true;
+        }
+
+        @Override
+        public List<Runnable> shutdownNow() {
+            ended = true;
+            return List.of();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return ended;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return ended;
+        }
+
+        @Override
+        public boolean awaitTermination(long timeout, TimeUnit unit) {
+            return ended;
+        }
+    }
+}

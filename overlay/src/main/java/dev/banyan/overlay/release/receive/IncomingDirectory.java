@@ -1,0 +1,384 @@
+package dev.banyan.overlay.release.receive;
+
+import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.bulk.disk.SparseFile;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.release.manifest.ManifestEntry;
+import dev.banyan.overlay.release.manifest.ManifestIndex;
+import dev.banyan.overlay.release.manifest.ManifestReader;
+import dev.banyan.overlay.release.manifest.Owners;
+import dev.banyan.overlay.release.manifest.RawNames;
+import dev.banyan.overlay.release.store.Versions;
+import io.netty.buffer.ByteBuf;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A directory that is being received. Until the manifest is complete, chunks are written to the stream file at their offsets. The contents
+ * are then moved into their files, and later chunks are written there directly, so a release needs its size on disk only once.
+ *
+ * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
+ */
+final class IncomingDirectory implements DirectoryCopy {
+    private static final int PART_BYTES = 1 << 20;
+    /** Contents that are on disk twice while they are moved, or a single chunk. */
+    private static final int MOVE_BYTES = 1 << 20;
+
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    private final TransferHeader header;
+    private final DirectoryHeader release;
+    private final Path holder;
+    private final Path root;
+    private final FileChannel streamFile;
+    private final SparseFile stream;
+    private final boolean ownersAllowed;
+    private final Landing landing;
+    private final FileOpener opener;
+    private final RecursiveSync sync;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+
+    /** Chunks that came before the manifest was whole. */
+    private final BitSet inStream;
+
+    /** Chunks that this life of the node has written into their files. */
+    private final BitSet inFiles = new BitSet();
+
+    private @Nullable ManifestIndex index;
+    /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
+    private @Nullable IOException moveFailure;
+
+    private @Nullable ChunkFile landed;
+    /** The transfer was aborted, and its files are deleted or being deleted. */
+    private boolean removed;
+    /** Its files get the modes that they keep. */
+    private volatile boolean finishing;
+
+    /** What happens with the directory when it is whole. */
+    @FunctionalInterface
+    interface Landing {
+        /**
+         * Gives the directory its name.
+         *
+         * @param holder of all that was made, to be moved
+         * @param withOwners whether files have got the owners of the originals
+         * @return its stream from now on
+         */
+        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners) throws IOException;
+    }
+
+    /**
+     * @param holder for the manifest and the tree
+     * @param there chunks that an earlier life says it has written; they are compared one by one, wherever they are
+     * @param ownersAllowed whether files may get the owners of the originals, if this node can give them
+     */
+    IncomingDirectory(
+            TransferHeader header,
+            Path holder,
+            FileChannel streamFile,
+            BitSet there,
+            boolean ownersAllowed,
+            Landing landing,
+            FileOpener opener)
+            throws IOException {
+        this.header = header;
+        this.release = TransferKind.Directory.of(header).directory();
+        this.holder = holder;
+        this.root = Versions.filesIn(holder);
+        this.streamFile = streamFile;
+        this.ownersAllowed = ownersAllowed;
+        this.landing = landing;
+        this.opener = opener;
+        this.sync = new RecursiveSync(root, opener);
+        this.inStream = (BitSet) there.clone();
+        this.stream = new SparseFile(streamFile, header.fileBytes());
+        if (streamFile.size() > 0 && isManifestVerified()) {
+            index = placed();
+        } else {
+            RecursiveDelete.delete(holder); // Without the manifest nobody knows what it is.
+        }
+    }
+
+    @Override
+    public void write(long position, ByteBuf bytes) throws IOException {
+        int chunk = (int) (position / header.chunkBytes());
+        boolean mayPlace = false;
+        lock.readLock().lock();
+        try {
+            requireIntact();
+            ManifestIndex known = index;
+            if (known != null) {
+                place(known, position, bytes);
+            } else {
+                stream.write(position, bytes);
+                synchronized (inStream) {
+                    inStream.set(chunk);
+                    mayPlace = position < release.manifestBytes() && hasWholeManifest();
+                }
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
+        if (mayPlace) {
+            lock.writeLock().lock();
+            try {
+                placeIfPossible();
+            } finally {
+                lock.writeLock().unlock();
+            }
+        }
+    }
+
+    private boolean hasWholeManifest() {
+        return inStream.nextClearBit(0) >= (release.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
+    }
+
+    /** Once the manifest is right, what has come of the contents goes to its place. */
+    private void placeIfPossible() throws IOException {
+        requireIntact();
+        if (index == null && hasWholeManifest() && isManifestVerified()) {
+            try {
+                index = placed();
+            } catch (IOException e) {
+                moveFailure = e;
+                throw e;
+            }
+        }
+    }
+
+    private void requireIntact() throws IOException {
+        if (moveFailure != null) {
+            throw moveFailure;
+        }
+    }
+
+    private ManifestIndex placed() throws IOException {
+        ManifestIndex known =
+                ManifestIndex.of(stream::read, release.manifestBytes(), header.fileBytes() - release.manifestBytes());
+        boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
+        new Skeleton(holder, known).make();
+        if (isNew) {
+            moveContents(known);
+        }
+        stream.truncate(release.manifestBytes());
+        return known;
+    }
+
+    /**
+     * Works from the end and shortens the stream file on the way. In an update it holds nearly the whole release by now: the chunks of the
+     * previous version are reused before the manifest, which has changed, arrives.
+     */
+    private void moveContents(ManifestIndex known) throws IOException {
+        int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
+        ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes(), header.chunkBytes());
+        try {
+            for (int last = inStream.length() - 1; last >= 0; ) {
+                int first = Math.max(0, last + 1 - step);
+                for (int next = first; next <= last; next++) {
+                    if (inStream.get(next)) {
+                        stream.read(header.chunkOffset(next), header.chunkLength(next), chunk.clear());
+                        place(known, header.chunkOffset(next), chunk);
+                    }
+                }
+                stream.truncate(Math.max(release.manifestBytes(), header.chunkOffset(first)));
+                last = inStream.previousSetBit(first - 1);
+            }
+        } finally {
+            chunk.release();
+        }
+    }
+
+    private boolean isManifestVerified() throws IOException {
+        MessageDigest digest = Sha256.create();
+        ByteBuf part = BufferPools.FILES.heapBuffer(PART_BYTES, PART_BYTES);
+        try {
+            for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {
+                int length = (int) Math.min(PART_BYTES, release.manifestBytes() - at);
+                stream.read(at, length, part.clear());
+                digest.update(part.array(), part.arrayOffset(), length);
+            }
+        } finally {
+            part.release();
+        }
+        return HexFormat.of().formatHex(digest.digest()).equals(release.version());
+    }
+
+    private void place(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
+        int length = bytes.readableBytes();
+        int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
+        if (head > 0) {
+            requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
+        }
+        known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
+            Path path = pathOf(file);
+            try (FileChannel channel = PrivateFile.open(path, opener)) {
+                SparseFile content = new SparseFile(channel, file.sizeBytes());
+                content.write(at, bytes.slice(bytes.readerIndex() + head + offset, count));
+                if (count == file.sizeBytes()) {
+                    content.complete();
+                }
+            }
+            if (at + count == file.sizeBytes()) {
+                DirectoryFinisher.applyMetadataEarly(file, path);
+            }
+        });
+        synchronized (inFiles) {
+            inFiles.set((int) (position / header.chunkBytes()));
+        }
+        sync.wrote(length);
+    }
+
+    /** The paths in the manifest were checked: it must not become another one. */
+    private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
+        int length = bytes.readableBytes();
+        ByteBuf known = BufferPools.FILES.directBuffer(length, length);
+        try {
+            stream.read(position, length, known);
+            if (!known.equals(bytes)) {
+                throw ManifestReader.damaged("the source sent a different manifest for the same version");
+            }
+        } finally {
+            known.release();
+        }
+    }
+
+    private Path pathOf(ManifestEntry file) {
+        return root.resolve(RawNames.toPath(file.path()));
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws IOException {
+        lock.readLock().lock();
+        try {
+            requireIntact();
+            ChunkFile whole = landed;
+            ManifestIndex known = index;
+            if (whole != null) {
+                whole.read(position, length, into);
+            } else if (known == null) {
+                stream.read(position, length, into);
+            } else {
+                int head = (int) Math.max(0, Math.min(length, release.manifestBytes() - position));
+                stream.read(position, head, into);
+                known.pieces(
+                        position + head - release.manifestBytes(),
+                        length - head,
+                        (file, at, offset, count) -> read(file, at, count, into));
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
+        Path path = pathOf(file);
+        if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileNotFoundException(path + " no longer exists");
+        }
+        try (FileChannel channel = openToRead(path)) {
+            new SparseFile(channel, file.sizeBytes()).read(position, length, into);
+        }
+    }
+
+    private FileChannel openToRead(Path path) throws IOException {
+        try {
+            return opener.open(path, READ);
+        } catch (AccessDeniedException e) {
+            if (finishing) {
+                throw e;
+            }
+            // An earlier life was about to finish, and nobody may read the original.
+            return PrivateFile.open(path, opener);
+        }
+    }
+
+    @Override
+    public void complete() throws IOException {
+        if (index == null) {
+            throw new IOException("the manifest does not match the announced digest");
+        }
+    }
+
+    @Override
+    public void appear(BeforeName beforeName) throws IOException {
+        ManifestIndex known = index;
+        if (known == null) {
+            throw new IllegalStateException(header.id() + " is not complete");
+        }
+        finishing = true;
+        boolean withOwners = release.withOwners() && ownersAllowed && Owners.canBeGiven(holder);
+        new DirectoryFinisher(root, known, withOwners, opener)
+                .finish((file, contentAt) -> !withOwners && cameAtOnce(file, contentAt));
+        sync.await(known);
+        try (FileChannel manifest = PrivateFile.open(Versions.manifestIn(holder), opener)) {
+            long done = 0;
+            while (done < release.manifestBytes()) {
+                done += streamFile.transferTo(done, release.manifestBytes() - done, manifest.position(done));
+            }
+            manifest.truncate(done);
+            manifest.force(true);
+        }
+        lock.writeLock().lock();
+        try {
+            if (removed) {
+                throw new IOException(header.id() + " was aborted");
+            }
+            beforeName.about(root);
+            landed = landing.land(holder, known, withOwners);
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Whether a single chunk has brought the whole file, in this life of the node. */
+    private boolean cameAtOnce(ManifestEntry file, long contentAt) {
+        long from = release.manifestBytes() + contentAt;
+        long chunk = from / header.chunkBytes();
+        synchronized (inFiles) {
+            return chunk == (from + file.sizeBytes() - 1) / header.chunkBytes() && inFiles.get((int) chunk);
+        }
+    }
+
+    @Override
+    public void remove() throws IOException {
+        lock.writeLock().lock();
+        try {
+            if (landed == null) {
+                removed = true;
+                RecursiveDelete.delete(holder);
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        ChunkFile whole = landed;
+        if (whole != null) {
+            whole.close();
+        }
+    }
+}

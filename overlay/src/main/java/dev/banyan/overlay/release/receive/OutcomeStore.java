@@ -1,0 +1,77 @@
+package dev.banyan.overlay.release.receive;
+
+import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.release.core.FileOrder;
+import dev.banyan.overlay.release.store.JsonFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores each {@link StoredOutcome} in a file of its own. A fault is only logged: it costs the protection after a restart. Blocking. */
+record OutcomeStore(Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
+    private static final String SUFFIX = ".json";
+
+    /** All receipts, oldest first. Deletes files that cannot be read, so that they do not accumulate. */
+    List<StoredOutcome> load() {
+        List<StoredOutcome> receipts = new ArrayList<>();
+        if (!Files.isDirectory(directory)) {
+            return receipts;
+        }
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + JsonFile.NEW + "}")) {
+            for (Path file : files) {
+                try {
+                    StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class);
+                    JsonFile.requireFormat(receipt.format(), StoredOutcome.FORMAT);
+                    if (file.equals(fileOf(receipt.key()))) {
+                        receipts.add(receipt);
+                    } else {
+                        delete(file);
+                    }
+                } catch (IOException e) {
+                    LOG.warn("discarding the unreadable transfer outcome {}: {}", file, e.toString());
+                    delete(file);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the transfer outcomes in {}: {}", directory, e.toString());
+        }
+        receipts.sort(Comparator.comparingLong(StoredOutcome::number));
+        return receipts;
+    }
+
+    void write(StoredOutcome receipt) {
+        try {
+            Files.createDirectories(directory);
+            JsonFile.write(fileOf(receipt.key()), receipt);
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot record the outcome of transfer {}, so it may be applied again after a restart: {}",
+                    receipt.transfer(),
+                    e.toString());
+        }
+    }
+
+    void delete(FileOrder.Key key) {
+        delete(fileOf(key));
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the transfer outcome {}: {}", file, e.toString());
+        }
+    }
+
+    private Path fileOf(FileOrder.Key key) {
+        return directory.resolve(Digests.token(key.target()) + "-" + Digests.token(key.transfer()) + SUFFIX);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.release.receive;
+
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.hook.Hooks;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread. */
+public final class ReceiveStorage {
+    /** Why a member without a receive directory fails a transfer. */
+    public static final String NO_DIRECTORY =
+            "no receive directory is set: set banyan.bulk.receive-directory, or call Group.receiveInto; to use the node as a relay only, leave it out with --where";
+
+    private final ReceivedDirectories directories;
+    private final ReceivedFiles files;
+    private final Hooks hooks;
+    private final DiskPool disk;
+    private volatile Optional<Path> directory;
+
+    /** @param directory the initial receive directory */
+    public ReceiveStorage(
+            ReceivedDirectories directories,
+            ReceivedFiles files,
+            Hooks hooks,
+            DiskPool disk,
+            Optional<Path> directory) {
+        this.directories = directories;
+        this.files = files;
+        this.hooks = hooks;
+        this.disk = disk;
+        this.directory = directory;
+    }
+
+    /** The receive directory; empty if this node only relays. */
+    public Optional<Path> directory() {
+        return directory;
+    }
+
+    /** Sets the receive directory for the transfers that are announced from now on. */
+    public void receiveInto(Path next) {
+        directory = Optional.of(next);
+    }
+
+    /** Why a file, release or rollback must not change a name. */
+    public Optional<String> refusal(String name) {
+        return directory.flatMap(path -> directories.reservations().refusal(path, name));
+    }
+
+    public ReceivedDirectories directories() {
+        return directories;
+    }
+
+    public ReceivedFiles files() {
+        return files;
+    }
+
+    public Hooks hooks() {
+        return hooks;
+    }
+
+    /** Runs blocking work on the disk pool; fails if the pool is full or closed. */
+    public <T> CompletableFuture<T> onDisk(Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean accepted = disk.offer(() -> {
+            try {
+                result.complete(work.call());
+            } catch (Exception e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return accepted
+                ? result
+                : CompletableFuture.failedFuture(new RejectedExecutionException("the disk queue is full"));
+    }
+}

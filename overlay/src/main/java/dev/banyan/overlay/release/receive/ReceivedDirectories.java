@@ -1,0 +1,428 @@
+package dev.banyan.overlay.release.receive;
+
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.scan.DirectoryScan;
+import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.release.store.Integrity;
+import dev.banyan.overlay.release.store.Pins;
+import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.VersionLayout;
+import dev.banyan.overlay.release.store.VersionMetadata;
+import dev.banyan.overlay.release.store.Versions;
+import dev.banyan.overlay.signing.ReleaseSignature;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
+public final class ReceivedDirectories implements DirectoryStore {
+    private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
+    /** Of a name that is too long, in characters. */
+    private static final int SHOWN_NAME = 40;
+    /** Longest name that common file systems take. */
+    private static final int NAME_BYTES_MAX = 255;
+    /** With the separator as long as the suffix of the hidden versions directory, so every valid name has room for it. */
+    private static final int SUPPLY_DIGITS = 9;
+
+    private final boolean ownersAllowed;
+    private final FileOpener opener;
+    private final InstantSource clock;
+    private final Pruning pruning;
+    private final Reservations reservations;
+    private final Activation.Listener listener;
+
+    /**
+     * @param ownersAllowed whether the operator lets senders say whom files belong to
+     * @param clock wall clock, as that of the file system
+     * @param disk prunes previous versions; may refuse
+     */
+    public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk, Pins pins) {
+        this(ownersAllowed, opener, clock, new Pruning(clock, disk, pins), new Reservations(), activation -> {});
+    }
+
+    private ReceivedDirectories(
+            boolean ownersAllowed,
+            FileOpener opener,
+            InstantSource clock,
+            Pruning pruning,
+            Reservations reservations,
+            Activation.Listener listener) {
+        this.ownersAllowed = ownersAllowed;
+        this.opener = opener;
+        this.clock = clock;
+        this.pruning = pruning;
+        this.reservations = reservations;
+        this.listener = listener;
+    }
+
+    /** The same directories for one transfer, whose listener is told before the name changes. */
+    public ReceivedDirectories reportingTo(Activation.Listener other) {
+        return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, reservations, other);
+    }
+
+    /** The names that follow a deployment. */
+    public Reservations reservations() {
+        return reservations;
+    }
+
+    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */
+    public static String supplyName(String name, VersionId version) {
+        return name + "@" + version.text().substring(0, SUPPLY_DIGITS);
+    }
+
+    /** The stored versions of a name. */
+    public Versions versions(Path receiveDirectory, String name) {
+        return new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener);
+    }
+
+    /** The pruning of all names, to be scheduled after a change to their {@link #versions}. */
+    public Pruning pruning() {
+        return pruning;
+    }
+
+    @Override
+    public Path nameOf(Path target, TransferHeader header) {
+        String name = header.fileName();
+        int end = name.length() - SUPPLY_DIGITS - 1;
+        return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
+                ? target.resolveSibling(name.substring(0, end))
+                : target;
+    }
+
+    private Activations activations(Path target, TransferHeader header) {
+        return new Activations(new Versions(target, opener), header, listener, opener, clock);
+    }
+
+    private Operation operation(Path target, TransferHeader header) {
+        return TransferKind.Directory.of(header).acceptDirectory(new TransferKind.DirectoryVisitor<Operation>() {
+            @Override
+            public Operation release(TransferKind.Release kind) {
+                return new ReleaseOperation(activations(target, header), kind.directory());
+            }
+
+            @Override
+            public Operation supply(TransferKind.Supply kind) {
+                return new SupplyOperation(target, header);
+            }
+
+            @Override
+            public Operation rollback(TransferKind.Rollback kind) {
+                return new RollbackOperation(activations(target, header));
+            }
+        });
+    }
+
+    @Override
+    public void require(Path target, TransferHeader header) throws StoreException {
+        int format = TransferKind.Directory.of(header).directory().format();
+        if (format != DirectoryHeader.FORMAT) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format " + format
+                            + "; upgrade Banyan on this node");
+        }
+        try {
+            Operation operation = operation(target, header);
+            Activations activations = operation.activations();
+            Versions versions = activations.versions();
+            requireLength(versions.target());
+            versions.requireName();
+            operation.require(activations.isRepeat(versions.history()));
+        } catch (IOException e) {
+            throw StoreException.of("inspect", target, e);
+        }
+    }
+
+    private boolean isDamaged(Versions versions) throws IOException {
+        return versions.current()
+                .flatMap(current -> Integrity.damage(current, opener))
+                .isPresent();
+    }
+
+    /** The name of the directory with the versions is longer. */
+    private static void requireLength(Path target) throws StoreException {
+        String name = String.valueOf(target.getFileName());
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
+        int most = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > most) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME))
+                            + "...: its name has " + bytes + " bytes, the maximum is " + most
+                            + "; send it under a shorter name");
+        }
+    }
+
+    @Override
+    public Optional<SourceContent> existing(Path target, TransferHeader header) {
+        try {
+            return operation(target, header).existing();
+        } catch (IOException e) {
+            LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<SourceContent> previous(Path target) throws IOException {
+        Optional<StoredVersion> current = new Versions(target, opener).current();
+        return current.isEmpty() ? Optional.empty() : Optional.of(current.get().open(opener));
+    }
+
+    @Override
+    public StoreException diskFull(Path target, long neededBytes, StoreException failure) {
+        try {
+            return pruning.describeSurplus(new Versions(target, opener))
+                    .map(surplus -> new StoreException(
+                            Kind.DISK_FULL, "disk full: " + neededBytes + " bytes are needed; " + surplus, failure))
+                    .orElse(failure);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return failure;
+        }
+    }
+
+    /** Whether its names, modes, times and links still match the manifest. */
+    private static boolean isUnmodified(StoredVersion version, DirectoryHeader release) throws IOException {
+        Path file = Files.createTempFile(version.directory(), "check", "");
+        try (FileChannel manifest = FileChannel.open(
+                file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), manifest)
+                    .version()
+                    .equals(release.version());
+        }
+    }
+
+    @Override
+    public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+            throws IOException {
+        return operation(target, header).receive(tree, stream, there);
+    }
+
+    /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
+    public void rollBack(Path receiveDirectory, TransferHeader rollback) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.rollBack();
+        pruning.schedule(activations.versions());
+    }
+
+    /** Whether this member must download the version of a rollback before it can follow. */
+    public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.versions().requireName();
+        History history = activations.versions().history();
+        boolean isOffered = TransferKind.Rollback.of(rollback)
+                .target()
+                .filter(target -> target.isOfferedTo(member, history.current().isPresent()))
+                .isPresent();
+        return isOffered
+                && history.judge(rollback.stamp()) == History.Verdict.APPLY
+                && activations.findTarget().isEmpty();
+    }
+
+    /** Opens a stored version as a {@link TransferKind.Supply}; empty if this member does not have it. The caller closes the content. */
+    public Optional<SentDirectory> supply(Path receiveDirectory, String name, VersionId id) throws IOException {
+        Optional<StoredVersion> found = versions(receiveDirectory, name).take(id);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        VersionMetadata metadata = found.get().metadata();
+        DirectoryContent content = found.get().open(opener);
+        DirectoryHeader header = DirectoryHeader.of(
+                metadata.version(), content.manifestBytes(), metadata.keepVersions(), metadata.withOwners());
+        return Optional.of(new SentDirectory(
+                content, header, List.of(), ReleaseSignature.read(found.get().files())));
+    }
+
+    /** The clock reading of the last release or rollback of a name that took effect here; 0 if there is none. */
+    public long appliedMillis(Path receiveDirectory, String name) throws IOException {
+        return versions(receiveDirectory, name).history().applied().millis();
+    }
+
+    /**
+     * Protects a version from pruning until the hook succeeds for another one.
+     *
+     * @param version the 64 digits that the hook was given
+     */
+    public void hookSucceeded(Path target, String version) {
+        try {
+            new Versions(target, opener).hookSucceeded(version);
+        } catch (IOException e) {
+            LOG.warn("cannot record that the hook for {} succeeded: {}", target, e.toString());
+        }
+    }
+
+    /** At the start of a node: prunes what is due, and tells apart versions that an older node stored under one ID. */
+    public void sweepAll(Path receiveDirectory) {
+        try {
+            for (String name : VersionLayout.names(receiveDirectory)) {
+                Versions versions = new Versions(receiveDirectory.resolve(name), opener);
+                pruning.runNowAndLater(versions);
+                List<String> manifests = versions.all().stream()
+                        .map(version -> version.metadata().version())
+                        .toList();
+                for (String manifest : manifests) {
+                    if (manifests.indexOf(manifest) != manifests.lastIndexOf(manifest)) {
+                        versions.identify(manifest);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the versions in {}: {}", receiveDirectory, e.toString());
+        }
+    }
+
+    /** The steps in which the kinds of directory transfer differ. */
+    private interface Operation {
+        /** Applies the transfer to the versions of the directory that it concerns. */
+        Activations activations() throws StoreException;
+
+        /** Fails if the transfer cannot take effect. {@code isRepeat} says that it already has. */
+        default void require(boolean isRepeat) throws IOException {}
+
+        /** As {@link DirectoryStore#existing}. */
+        default Optional<SourceContent> existing() throws IOException {
+            return Optional.empty();
+        }
+
+        /** As {@link DirectoryStore#receive}. */
+        DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException;
+    }
+
+    /** Moves a complete copy into the versions of its directory. */
+    @FunctionalInterface
+    private interface Commit {
+        StoredVersion apply(Path holder, VersionMetadata metadata) throws IOException;
+    }
+
+    private DirectoryCopy unpack(Activations activations, Path tree, FileChannel stream, BitSet there, Commit commit)
+            throws IOException {
+        TransferHeader header = activations.header();
+        return new IdentifiedCopy(
+                header,
+                landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
+                (holder, index, withOwners, content) -> {
+                    VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+                    StoredVersion version = commit.apply(holder, metadata);
+                    pruning.schedule(activations.versions());
+                    return DirectoryContent.arrived(
+                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener);
+                });
+    }
+
+    private final class ReleaseOperation implements Operation {
+        private final Activations activations;
+        private final DirectoryHeader directory;
+
+        ReleaseOperation(Activations activations, DirectoryHeader directory) {
+            this.activations = activations;
+            this.directory = directory;
+        }
+
+        @Override
+        public Activations activations() {
+            return activations;
+        }
+
+        @Override
+        public void require(boolean isRepeat) throws IOException {
+            if (isRepeat && isDamaged(activations.versions())) {
+                throw activations.repeated();
+            }
+        }
+
+        @Override
+        public Optional<SourceContent> existing() throws IOException {
+            Versions versions = activations.versions();
+            Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
+            // Files that the application has added call for a fresh copy only if the release is a new one.
+            if (known.isEmpty()
+                    || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
+                return Optional.empty();
+            }
+            return Optional.of(known.get().open(opener, () -> {
+                activations.releaseAgain(known.get());
+                pruning.schedule(versions);
+            }));
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
+            return unpack(activations, tree, stream, there, activations::release);
+        }
+    }
+
+    private final class SupplyOperation implements Operation {
+        private final Path target;
+        private final TransferHeader header;
+
+        SupplyOperation(Path target, TransferHeader header) {
+            this.target = target;
+            this.header = header;
+        }
+
+        /** Recovers the name of the directory from the {@link #supplyName}. */
+        @Override
+        public Activations activations() throws StoreException {
+            Path name = nameOf(target, header);
+            if (name.equals(target)) {
+                throw new StoreException(
+                        Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
+            }
+            return ReceivedDirectories.this.activations(name, header);
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
+            Activations activations = activations();
+            return unpack(activations, tree, stream, there, activations::store);
+        }
+    }
+
+    private final class RollbackOperation implements Operation {
+        private final Activations activations;
+
+        RollbackOperation(Activations activations) {
+            this.activations = activations;
+        }
+
+        @Override
+        public Activations activations() {
+            return activations;
+        }
+
+        @Override
+        public void require(boolean isRepeat) throws IOException {
+            activations.requireTarget();
+        }
+
+        @Override
+        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) {
+            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.banyan.overlay.release.scan;
+
+import dev.banyan.overlay.release.manifest.ManifestEntry;
+import dev.banyan.overlay.release.manifest.RawNames;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds ignore patterns that probably do not do what their author meant. They keep the meaning that git gives them. One thread. */
+final class PatternCheck {
+    /** Patterns with a path that are kept until the scan has ended. */
+    private static final int ANCHORED_MAX = 1000;
+
+    /** A form that other tools accept and that has another meaning here. */
+    private record Mistake(Pattern form, String advice) {
+        Mistake(String regex, String advice) {
+            this(Pattern.compile(regex), advice);
+        }
+    }
+
+    private static final List<Mistake> MISTAKES = List.of(
+            new Mistake("^!?\\.\\.?/", "'./' and '../' match nothing; start with '/' instead"),
+            new Mistake(
+                    "(?<!\\\\)\\\\(\\p{Alnum}|$)|\\p{Alnum}\\\\[.*]",
+                    "'\\' is an escape; separate directories with '/'"),
+            new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
+            new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
+            new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
+            new Mistake("\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
+
+    /** @param path raw pattern of a whole path below the directory that is sent */
+    private record Anchored(String place, String path, boolean isException, boolean isOption) {}
+
+    private final Examples doubtful = new Examples();
+    private final List<Anchored> anchored = new ArrayList<>();
+
+    /** The value of {@code --exclude} or {@code --include}. */
+    void option(String name, String glob, boolean isException) {
+        String place = name + " '" + glob + "'";
+        if (!hasMistake(place, glob) && glob.contains(",")) {
+            doubt(place, "a comma is part of the pattern; repeat the option");
+        }
+        remember(place, "", RawNames.ofText(glob), isException, true);
+    }
+
+    /** A raw line of the ignore file in {@code directory}. */
+    void line(String place, String directory, String line) {
+        if (!line.isBlank() && !hasMistake(place, line) && line.startsWith("!")) {
+            remember(place, directory, line.substring(1), true, false);
+        }
+    }
+
+    void doubt(String place, String reason) {
+        doubtful.add(place + " (" + reason + ")");
+    }
+
+    private boolean hasMistake(String place, String pattern) {
+        Optional<String> advice = MISTAKES.stream()
+                .filter(mistake -> mistake.form().matcher(pattern).find())
+                .map(Mistake::advice)
+                .findFirst()
+                .or(() -> IgnorePattern.of(RawNames.ofText(pattern)).isEmpty()
+                        ? Optional.of("empty or malformed, so it matches nothing")
+                        : Optional.empty());
+        advice.ifPresent(reason -> doubt(place, reason));
+        return advice.isPresent();
+    }
+
+    private void remember(String place, String directory, String glob, boolean isException, boolean isOption) {
+        String path = glob.replaceAll("^/|/$", "");
+        if (path.contains("/") && anchored.size() < ANCHORED_MAX) {
+            anchored.add(
+                    new Anchored(place, directory.isEmpty() ? path : directory + "/" + path, isException, isOption));
+        }
+    }
+
+    /**
+     * The warning, if there are findings. Call once, after the scan.
+     *
+     * @param directory absolute path of the directory that is sent
+     * @param excluded raw paths that were not entered or sent
+     */
+    Optional<String> warning(Path directory, Set<String> excluded) {
+        for (Anchored pattern : anchored) {
+            if (pattern.isOption() && startsOutside(pattern.path(), directory)) {
+                doubt(pattern.place(), "patterns are relative to the directory that is sent");
+            } else if (pattern.isException() && isBelow(pattern.path(), excluded)) {
+                doubt(pattern.place(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
+            }
+        }
+        return doubtful.warning("ignore patterns that may not match as intended", "");
+    }
+
+    /** As in {@code send build/app --exclude build/app/.env}, which is how tar wants it. */
+    private static boolean startsOutside(String path, Path directory) {
+        String tail = "";
+        for (int index = directory.getNameCount() - 1; index >= 0; index--) {
+            Path name = directory.getName(index);
+            tail = RawNames.of(name) + "/" + tail;
+            if (path.startsWith(tail) && !Files.exists(directory.resolve(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isBelow(String path, Set<String> excluded) {
+        for (String parent = ManifestEntry.parentOf(path); !parent.isEmpty(); parent = ManifestEntry.parentOf(parent)) {
+            if (excluded.contains(parent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.banyan.overlay.release.store;
+
+import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.ManifestReader;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+
+/**
+ * Computes the content ID of a version: the SHA-256 of its stream, which is the manifest followed by the contents of all files. Receivers
+ * compute it, so it depends neither on the chunk size nor on what senders and relays support. Blocking; not thread-safe.
+ */
+public final class ContentId {
+    private static final int BUFFER_BYTES = 256 * 1024;
+
+    private final MessageDigest digest = Sha256.create();
+
+    /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the manifest */
+    public static String of(StoredVersion version, FileOpener opener) throws IOException {
+        DirectoryContent content = version.open(opener);
+        try {
+            ContentId id = new ContentId();
+            id.add(content::read, 0, content.sizeBytes());
+            return id.finish();
+        } finally {
+            content.close();
+        }
+    }
+
+    /** Appends the readable bytes; the indices of the buffer do not change. */
+    public void add(ByteBuf bytes) {
+        for (ByteBuffer part : bytes.nioBuffers()) {
+            digest.update(part);
+        }
+    }
+
+    /** Appends the first {@code bytes} of a file. */
+    void add(FileChannel file, long bytes) throws IOException {
+        add((position, length, into) -> Positional.read(file, position, length, into), 0, bytes);
+    }
+
+    /** Appends a range, whose end is exclusive. */
+    public void add(ManifestReader.Bytes source, long from, long to) throws IOException {
+        ByteBuf buffer = BufferPools.FILES.directBuffer((int) Math.min(BUFFER_BYTES, to - from));
+        try {
+            for (long at = from; at < to; at += BUFFER_BYTES) {
+                source.read(at, (int) Math.min(BUFFER_BYTES, to - at), buffer.clear());
+                add(buffer);
+            }
+        } finally {
+            buffer.release();
+        }
+    }
+
+    /** The ID in 64 hexadecimal digits. Call once. */
+    public String finish() {
+        return HexFormat.of().formatHex(digest.digest());
+    }
+}

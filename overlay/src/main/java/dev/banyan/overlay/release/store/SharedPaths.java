@@ -1,0 +1,172 @@
+package dev.banyan.overlay.release.store;
+
+import dev.banyan.overlay.bulk.disk.CommitGuard;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Links paths of one version to storage that outlives it. Idempotent at every step, and nothing is deleted. Blocking.
+ *
+ * <pre>
+ * NAME.shared/logs               the shared storage
+ * NAME.versions/2/files/logs     a link to it
+ * NAME.versions/2/shipped/logs   the version's own logs, if it has any; verification and transfers read them here
+ * NAME.versions/2/shared         the list of linked paths
+ * </pre>
+ *
+ * @param holder the directory of the version
+ */
+public record SharedPaths(Path holder) {
+
+    private static final String SHIPPED = "shipped";
+    private static final String LIST = "shared";
+
+    /** The location of a path of the manifest. */
+    Path original(Path relative) {
+        Path shipped = holder.resolve(SHIPPED);
+        boolean isMoved = shipped.toFile().exists()
+                && !relative.toString().isEmpty()
+                && Files.exists(shipped.resolve(relative), LinkOption.NOFOLLOW_LINKS);
+        return (isMoved ? shipped : Versions.filesIn(holder)).resolve(relative);
+    }
+
+    /** The paths that are linked. */
+    public List<String> linked() throws IOException {
+        return Files.exists(holder.resolve(LIST))
+                ? List.of(JsonFile.read(holder.resolve(LIST), String[].class))
+                : List.of();
+    }
+
+    /** Whether the links are those of these paths. */
+    public boolean areLinked(List<String> paths) throws IOException {
+        return linked().equals(paths)
+                && paths.stream().allMatch(path -> {
+                    Path link = Versions.filesIn(holder).resolve(path);
+                    return Files.isSymbolicLink(link) && (Files.exists(link) || !SharedStorage.isDirectory(path));
+                });
+    }
+
+    /** Fails if a link or a file below the root of a version is where a shared path needs a directory. */
+    public static void requireParents(Path files, List<String> paths) throws StoreException {
+        for (String path : paths) {
+            for (Path parent = Path.of(path).getParent(); parent != null; parent = parent.getParent()) {
+                if (Files.exists(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)
+                        && !Files.isDirectory(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)) {
+                    throw notDirectory(Path.of(path), parent);
+                }
+            }
+        }
+    }
+
+    private static StoreException notDirectory(Path shared, Path parent) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "cannot share " + shared + ": " + parent
+                        + " is a link or a file in this version; share that path instead");
+    }
+
+    /**
+     * Links exactly these paths.
+     *
+     * @param running the current version, whose data at these paths is carried over
+     */
+    public void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running) throws IOException {
+        Path storage = shared.root();
+        List<String> before = linked();
+        for (String path : before) {
+            if (!paths.contains(path)) {
+                unlink(Path.of(path), storage);
+            }
+        }
+        // Before the list is written, because a path in it must be unlinked before the version can run without it.
+        requireParents(Versions.filesIn(holder), paths);
+        if (!before.equals(paths)) {
+            JsonFile.write(holder.resolve(LIST), paths);
+        }
+        for (String path : paths) {
+            Path relative = Path.of(path);
+            Path inVersion = createParents(Versions.filesIn(holder), relative);
+            shared.prepare(path, running, Versions.filesIn(holder));
+            if (!isLink(inVersion, storage.resolve(relative))) {
+                replace(inVersion, relative, storage);
+            }
+        }
+    }
+
+    private static Path linkText(Path link, Path shared) {
+        return Objects.requireNonNull(link.getParent()).relativize(shared);
+    }
+
+    private static boolean isLink(Path link, Path shared) throws IOException {
+        return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
+    }
+
+    private void replace(Path inVersion, Path relative, Path storage) throws IOException {
+        whileWritable(inVersion, () -> {
+            if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
+                // If the link has been replaced since an earlier activation, the original is already there.
+                Files.move(
+                        inVersion,
+                        Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                                ? holder.resolve("displaced-" + UUID.randomUUID())
+                                : shipped);
+            }
+            Files.createSymbolicLink(inVersion, linkText(inVersion, storage.resolve(relative)));
+        });
+    }
+
+    private void unlink(Path relative, Path storage) throws IOException {
+        Path inVersion = createParents(Versions.filesIn(holder), relative);
+        Path shipped = holder.resolve(SHIPPED).resolve(relative);
+        whileWritable(inVersion, () -> {
+            if (isLink(inVersion, storage.resolve(relative))) {
+                Files.delete(inVersion);
+            }
+            if (Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(shipped, inVersion);
+            }
+        });
+        for (Path parent = relative.getParent();
+                parent != null
+                        && holder.resolve(SHIPPED).resolve(parent).toFile().delete(); ) {
+            parent = parent.getParent();
+        }
+    }
+
+    /** A build may have made the directory that contains the path read-only. */
+    static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
+        File parent = Objects.requireNonNull(path.getParent()).toFile();
+        boolean isOpened = !parent.canWrite() && parent.setWritable(true);
+        try {
+            step.run();
+        } finally {
+            if (isOpened && !parent.setWritable(false)) {
+                LoggerFactory.getLogger(SharedPaths.class).warn("cannot make {} read-only again", parent);
+            }
+        }
+    }
+
+    /** Returns the resolved path, after creating the directories above it without following a link. */
+    private static Path createParents(Path root, Path relative) throws IOException {
+        for (int count = 1; count < relative.getNameCount(); count++) {
+            Path parent = root.resolve(relative.subpath(0, count));
+            if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
+                whileWritable(parent, () -> VersionLayout.openToAll(Files.createDirectory(parent)));
+            } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
+                throw notDirectory(relative, relative.subpath(0, count));
+            }
+        }
+        return root.resolve(relative);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.release.store;
+
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A complete version on disk.
+ *
+ * @param directory holds its files, manifest and metadata
+ * @param lastUse when it arrived or stopped being current
+ */
+public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
+    /** Contains the name of the only file, if the version was deployed as a single file. */
+    private static final String FILE = "file";
+
+    /** Describes a modification that a verification has found. */
+    private static final String MODIFIED = "modified";
+
+    public Path files() {
+        return Versions.filesIn(directory);
+    }
+
+    public Version asVersion() {
+        return metadata.asVersion(number, lastUse.toEpochMilli());
+    }
+
+    public FileChannel openManifest(FileOpener opener) throws IOException {
+        return opener.open(Versions.manifestIn(directory), Set.of(StandardOpenOption.READ));
+    }
+
+    /** The stream in which it arrived; the caller closes it. */
+    public DirectoryContent open(FileOpener opener, DirectoryContent.Keeping keeping) throws IOException {
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping)
+                .located(new SharedPaths(directory)::original, true);
+    }
+
+    public DirectoryContent open(FileOpener opener) throws IOException {
+        return open(opener, () -> {});
+    }
+
+    /** The stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
+    public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
+        return open(opener).located(new SharedPaths(directory)::original, false);
+    }
+
+    /** The directory or file to which the name points while this version is current. */
+    public Path linkTarget() throws IOException {
+        return Files.exists(directory.resolve(FILE))
+                ? files().resolve(JsonFile.read(directory.resolve(FILE), String.class))
+                : files();
+    }
+
+    /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */
+    public void exposeFile(String name) throws IOException {
+        mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+    }
+
+    /** The modification that the last verification has found. */
+    public Optional<String> modification() {
+        try {
+            return Files.exists(directory.resolve(MODIFIED))
+                    ? Optional.of(JsonFile.read(directory.resolve(MODIFIED), String.class))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("its files were modified");
+        }
+    }
+
+    public void recordModification(Optional<String> description) throws IOException {
+        mark(MODIFIED, description);
+    }
+
+    private void mark(String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            JsonFile.write(directory.resolve(name), text.get());
+        } else {
+            Files.deleteIfExists(directory.resolve(name));
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package dev.banyan.overlay.release.store;
+
+import dev.banyan.overlay.bulk.disk.DirectorySync;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.release.core.History;
+import dev.banyan.overlay.release.core.Version;
+import dev.banyan.overlay.release.core.VersionId;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the {@link History} of one directory name in its {@link VersionLayout}. A version is complete when it gets its number. Blocking; a
+ * caller that changes something after reading the history holds {@link #lock} for both.
+ */
+public final class Versions {
+    private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
+    /** Shared by all nodes of the JVM, because several may receive into one directory. */
+    private static final List<Object> LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
+
+    private static final String MANIFEST = "table";
+    private static final String ABOUT = "about";
+    private static final String REMOVED = ".removed";
+    private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
+    private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
+    private static final Pattern ANY_NUMBER = Pattern.compile(NUMBER.pattern() + "|" + REMOVED_NUMBER.pattern());
+
+    private final Path target;
+    private final VersionLayout layout;
+    private final FileOpener opener;
+
+    /** @param target where the directory appears */
+    public Versions(Path target, FileOpener opener) {
+        this.target = target.toAbsolutePath().normalize();
+        this.layout = new VersionLayout(this.target);
+        this.opener = opener;
+    }
+
+    public static Path filesIn(Path holder) {
+        return holder.resolve(StoredName.FILES);
+    }
+
+    public static Path manifestIn(Path holder) {
+        return holder.resolve(MANIFEST);
+    }
+
+    public VersionLayout layout() {
+        return layout;
+    }
+
+    public FileOpener opener() {
+        return opener;
+    }
+
+    public Path target() {
+        return target;
+    }
+
+    public Object lock() {
+        return LOCKS.get(Math.floorMod(target.hashCode(), LOCKS.size()));
+    }
+
+    /** As {@link VersionLayout#requireName}. */
+    public void requireName() throws IOException {
+        layout.requireName();
+    }
+
+    /** In the order of arrival. */
+    public List<StoredVersion> all() throws IOException {
+        List<StoredVersion> versions = new ArrayList<>();
+        for (Path path : layout.entries(NUMBER)) {
+            try {
+                Path metadata = path.resolve(ABOUT);
+                Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
+                versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
+            } catch (IOException e) {
+                LOG.warn("{} is not a usable version of {}: {}", path, target, e.toString());
+            }
+        }
+        versions.sort(Comparator.comparingInt(StoredVersion::number));
+        return versions;
+    }
+
+    private static int numberOf(Path version) {
+        return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED, ""));
+    }
+
+    /** The version that the name points to. */
+    public Optional<StoredVersion> current() throws IOException {
+        return currentOf(all());
+    }
+
+    private Optional<StoredVersion> currentOf(List<StoredVersion> all) throws IOException {
+        Optional<Path> directory = StoredName.linkedVersion(target);
+        return all.stream()
+                .filter(version -> directory.equals(Optional.of(version.directory())))
+                .findFirst();
+    }
+
+    public History history() throws IOException {
+        List<StoredVersion> all = all();
+        Optional<Version> current = currentOf(all).map(StoredVersion::asVersion);
+        VersionLayout.State state = layout.readState();
+        // The state is written after the link, and not at all by older nodes.
+        ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
+        return new History(
+                all.stream().map(StoredVersion::asVersion).toList(),
+                current.map(Version::number).orElse(History.NONE),
+                Collections.max(List.of(state.applied(), released)),
+                state.good());
+    }
+
+    /** @throws StoreException if the version has been pruned */
+    public StoredVersion get(int number) throws IOException {
+        return all().stream()
+                .filter(version -> version.number() == number)
+                .findFirst()
+                .orElseThrow(() -> removed(number));
+    }
+
+    private StoreException removed(int number) {
+        return new StoreException(
+                Kind.IO,
+                "version " + number + " of " + target + " was removed during the transfer; send the directory again");
+    }
+
+    /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
+    public Optional<StoredVersion> take(VersionId id) throws IOException {
+        synchronized (lock()) {
+            Optional<Version> found = history().find(id);
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+            StoredVersion version = get(found.get().number());
+            setLastUse(version, Instant.now());
+            return Optional.of(version);
+        }
+    }
+
+    /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
+    public void identify(String manifest) throws IOException {
+        for (StoredVersion version : all()) {
+            if (version.metadata().id().equals(new VersionId(manifest, ""))) {
+                try {
+                    setContentId(version.number(), ContentId.of(version, opener));
+                } catch (StoreException e) {
+                    LOG.info("cannot compute the content ID of {}: {}", version.directory(), e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void setContentId(int number, String content) throws IOException {
+        synchronized (lock()) {
+            StoredVersion version = get(number);
+            rewrite(version, version.metadata().with(content, version.metadata().replaced()));
+            setLastUse(version, version.lastUse());
+        }
+    }
+
+    public int nextNumber() throws IOException {
+        return layout.entries(ANY_NUMBER).stream()
+                        .mapToInt(Versions::numberOf)
+                        .max()
+                        .orElse(0)
+                + 1;
+    }
+
+    /**
+     * Takes over a complete version.
+     *
+     * @param holder of its files and manifest, in the same file system
+     */
+    public StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
+        JsonFile.write(holder.resolve(ABOUT), metadata);
+        VersionLayout.openToAll(holder);
+        DirectorySync.sync(holder, opener);
+        Path home = layout.createHome();
+        for (int number = nextNumber(); ; number++) {
+            Path place = home.resolve(Integer.toString(number));
+            try {
+                Files.move(holder, place, StandardCopyOption.ATOMIC_MOVE);
+                DirectorySync.sync(home, opener);
+                return new StoredVersion(number, place, metadata, Instant.now());
+            } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
+                LOG.debug("{} was created by another node that shares the receive directory", place);
+            }
+        }
+    }
+
+    public void rewrite(StoredVersion version, VersionMetadata metadata) throws IOException {
+        JsonFile.write(version.directory().resolve(ABOUT), metadata);
+    }
+
+    /**
+     * Points the name to a version, atomically.
+     *
+     * @param next the history in which that version is current
+     */
+    public void activate(StoredVersion version, History next) throws IOException {
+        requireName();
+        Path parent = version.directory().getParent();
+        if (parent == null || !Files.isDirectory(version.files(), LinkOption.NOFOLLOW_LINKS)) {
+            throw removed(version.number());
+        }
+        Optional<StoredVersion> replaced = current();
+        for (Version used : next.versions()) {
+            if (replaced.isPresent() && used.number() == replaced.get().number()) {
+                setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
+            }
+        }
+        Path link = parent.resolve(VersionLayout.NEXT);
+        Path receiveDirectory = parent.resolve("..").normalize();
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, receiveDirectory.relativize(version.linkTarget()));
+        Files.move(link, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DirectorySync.sync(receiveDirectory, opener);
+        try {
+            save(next);
+        } catch (IOException e) {
+            // A rollback must work on a full disk, and the name has changed already.
+            LOG.warn("cannot record that {} was switched: {}", target, e.toString());
+        }
+    }
+
+    private void save(History history) throws IOException {
+        layout.writeState(VersionLayout.State.of(history));
+        DirectorySync.sync(layout.createHome(), opener);
+    }
+
+    /** As {@link History#hookSucceeded}. */
+    public void hookSucceeded(String id) throws IOException {
+        synchronized (lock()) {
+            History history = history();
+            History next = history.hookSucceeded(id);
+            if (!next.equals(history)) {
+                save(next);
+            }
+        }
+    }
+
+    private static void setLastUse(StoredVersion version, Instant time) throws IOException {
+        Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
+    }
+
+    /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
+    public void sweep(Instant now, Pins pins) throws IOException {
+        synchronized (lock()) {
+            List<Integer> pinned = pinned(pins);
+            for (Version version : history().prunable(now.toEpochMilli())) {
+                if (pinned.contains(version.number())) {
+                    continue;
+                }
+                LOG.info("pruning version {} of {}", version.id().shortText(), target);
+                retire(get(version.number()));
+            }
+        }
+        deleteRemoved();
+        synchronized (lock()) {
+            layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
+        }
+    }
+
+    /** The numbers of the pinned copies. */
+    List<Integer> pinned(Pins pins) throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        for (VersionId id : pins.of(layout)) {
+            best(id).ifPresent(version -> numbers.add(version.number()));
+        }
+        return numbers;
+    }
+
+    /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */
+    public Optional<StoredVersion> best(VersionId id) throws IOException {
+        List<StoredVersion> all = all();
+        Optional<StoredVersion> current = currentOf(all);
+        return all.stream()
+                .filter(version -> id.isExact()
+                        ? version.metadata().id().equals(id)
+                        : version.metadata().id().matches(id))
+                .max(Comparator.comparing((StoredVersion version) ->
+                                version.modification().isEmpty())
+                        .thenComparing(version -> current.equals(Optional.of(version)))
+                        .thenComparingInt(StoredVersion::number));
+    }
+
+    /** Deletes the name and all its versions. */
+    public void deleteAll() throws IOException {
+        synchronized (lock()) {
+            if (StoredName.isReceivedDirectory(target)) {
+                Files.delete(target);
+            }
+            for (StoredVersion version : all()) {
+                retire(version);
+            }
+        }
+        sweep(Instant.EPOCH, Pins.NONE);
+    }
+
+    private static void retire(StoredVersion version) throws IOException {
+        Files.move(
+                version.directory(),
+                version.directory().resolveSibling(version.number() + REMOVED),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void deleteRemoved() throws IOException {
+        for (Path path : layout.entries(REMOVED_NUMBER)) {
+            try {
+                RecursiveDelete.delete(path);
+            } catch (IOException e) {
+                // The application may have created files as another user; that must not stop all pruning.
+                LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
+            }
+        }
+    }
+}

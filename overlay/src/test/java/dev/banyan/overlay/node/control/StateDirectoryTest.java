@@ -1,0 +1,143 @@
+package dev.banyan.overlay.node.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.node.Nodes;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StateDirectoryTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void incarnationsGrowAlsoWhenTheClockWasSetBack() {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThat(state.nextIncarnation(1_000)).isEqualTo(1_000);
+            assertThat(state.nextIncarnation(5_000)).isEqualTo(5_000);
+        }
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThat(state.nextIncarnation(3_000)).isEqualTo(5_001);
+        }
+    }
+
+    @Test
+    void readsTheEdgeEpochOfFormatOneAndIgnoresAnythingElse() throws Exception {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThat(state.edgeEpoch()).isZero();
+            Files.writeString(directory.resolve("edges"), "banyan-edges 1\n3\n");
+            assertThat(state.edgeEpoch()).isEqualTo(3);
+            state.rememberEdgeEpoch(4);
+            assertThat(state.edgeEpoch()).isEqualTo(4);
+            for (String text : new String[] {"", "banyan-edges 2\n3\n", "banyan-edges 1\n-3\n", "banyan-edges 1\n"}) {
+                Files.writeString(directory.resolve("edges"), text);
+                assertThat(state.edgeEpoch()).as(text).isZero();
+            }
+        }
+    }
+
+    @Test
+    void aNodeInAnApplicationCreatesItsDirectories() {
+        Path state = directory.resolve("data/state");
+        Path received = directory.resolve("data/received");
+        Overlay.start(Nodes.settings("a")
+                        .with("banyan.state-directory", state.toString())
+                        .with("banyan.bulk.receive-directory", received.toString()))
+                .crash();
+        assertThat(state.resolve("incarnation")).exists();
+        assertThat(received).isDirectory();
+    }
+
+    @Test
+    void aSecondNodeOfTheDirectoryIsToldWhoHasIt() {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThatThrownBy(() -> StateDirectory.take(directory, "n"))
+                    .isInstanceOf(OverlayException.class)
+                    .hasMessageContaining("node n")
+                    .hasMessageContaining("process " + ProcessHandle.current().pid())
+                    .hasMessageContaining(directory.toString())
+                    .hasMessageContaining("banyan.state-directory");
+            assertThat(state.members()).isEmpty();
+        }
+        StateDirectory.take(directory, "n").close();
+    }
+
+    @Test
+    void aSecondPathToTheDirectoryIsTheSameDirectory() throws Exception {
+        Path state = Files.createDirectory(directory.resolve("state"));
+        Path link = Files.createSymbolicLink(directory.resolve("link"), state);
+        try (StateDirectory first = StateDirectory.take(state, "n")) {
+            assertThatThrownBy(() -> StateDirectory.take(link, "m"))
+                    .isInstanceOf(OverlayException.class)
+                    .hasMessageContaining("node m cannot start")
+                    .hasMessageContaining(link.toString());
+            assertThat(first.members()).isEmpty();
+        }
+        StateDirectory.take(link, "m").close();
+    }
+
+    @Test
+    void aNodeOfAnotherClassLoaderIsToldWhoHasTheDirectory() throws Exception {
+        URL[] classes = {
+            StateDirectory.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        try (StateDirectory first = StateDirectory.take(directory, "n");
+                URLClassLoader loader = new OwnStateDirectory(classes)) {
+            Method take = loader.loadClass(StateDirectory.class.getName())
+                    .getDeclaredMethod("take", Path.class, String.class);
+            take.setAccessible(true);
+            assertThat(take.getDeclaringClass()).isNotEqualTo(StateDirectory.class);
+            assertThatThrownBy(() -> take.invoke(null, directory, "m"))
+                    .cause()
+                    .isInstanceOf(OverlayException.class)
+                    .hasMessageContaining("process " + ProcessHandle.current().pid());
+            assertThat(first.members()).isEmpty();
+        }
+    }
+
+    /** Loads the class anew, as a second application in the same JVM does, and shares the rest. */
+    private static final class OwnStateDirectory extends URLClassLoader {
+        OwnStateDirectory(URL[] classes) {
+            super(classes, StateDirectoryTest.class.getClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith(StateDirectory.class.getName())) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+
+    @Test
+    void remembersMembersAndPassesOverWhatIsNoAddress() throws Exception {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            state.remember(List.of("host1:1", "host2:2"));
+            assertThat(state.members()).containsExactly("host1:1", "host2:2");
+            Files.writeString(directory.resolve("members"), "host1:1\n\u0000garbage\nhost3:99999\n");
+            assertThat(state.members()).containsExactly("host1:1");
+        }
+    }
+
+    @Test
+    void anIncarnationThatIsNoNumberIsNotGuessed() throws Exception {
+        Files.writeString(directory.resolve("incarnation"), "seven");
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            assertThatThrownBy(() -> state.nextIncarnation(1))
+                    .isInstanceOf(OverlayException.class)
+                    .hasMessageContaining("seven")
+                    .hasMessageContaining("incarnation");
+        }
+    }
+}
