@@ -16,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.receive.Activation;
@@ -158,10 +159,8 @@ final class DeploySource implements Closeable {
                 1,
                 RecipientSet.ALL,
                 new TransferKind.Supply(scanned.header()));
-        return content(copy(
-                directories,
-                Files.createDirectories(receiveDirectory).toAbsolutePath().normalize(),
-                header));
+        AtomicFile.at(receiveDirectory).createDirectories();
+        return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
     }
 
     /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash. */

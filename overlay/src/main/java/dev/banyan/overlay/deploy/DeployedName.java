@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.disk.DirectorySync;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -8,6 +7,7 @@ import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Lineage;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
@@ -70,13 +70,12 @@ final class DeployedName {
             if (state.installed().isEmpty()
                     && ((!state.isInUse() && state.lineage().equals(Lineage.NONE))
                             || versions.all().isEmpty())) {
-                if (!Files.deleteIfExists(layout.deploymentFile())) {
+                if (!AtomicFile.at(layout.deploymentFile(), opener).delete()) {
                     return;
                 }
             } else {
-                Path home = layout.createHome();
-                JsonFile.write(layout.deploymentFile(), state);
-                DirectorySync.sync(home, opener);
+                layout.createHome();
+                JsonFile.write(layout.deploymentFile(), state, opener);
             }
         }
         pruning.schedule(versions);

@@ -5,16 +5,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,25 +47,13 @@ final class HookRecords {
 
     /** Waits until the note is on disk. */
     void write(HookRecord note) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-        }
-        Path file = fileOf(note.target(), note.transfer());
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(note));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.at(directory).createDirectories();
+        AtomicFile.at(fileOf(note.target(), note.transfer())).write(Json.MAPPER.writeValueAsBytes(note));
     }
 
     void remove(HookRecord note) {
         try {
-            Files.deleteIfExists(fileOf(note.target(), note.transfer()));
+            AtomicFile.at(fileOf(note.target(), note.transfer())).delete();
         } catch (IOException e) {
             LOG.warn("cannot delete the hook record for {}: {}", note.target(), e.toString());
         }

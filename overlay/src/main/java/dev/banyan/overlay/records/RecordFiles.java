@@ -2,6 +2,7 @@ package dev.banyan.overlay.records;
 
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.security.SecretFiles;
@@ -62,7 +63,7 @@ public record RecordFiles(Path directory) {
     }
 
     void delete(RecordId id) throws IOException {
-        Files.deleteIfExists(file(id));
+        AtomicFile.at(file(id)).delete();
     }
 
     private Path file(RecordId id) {

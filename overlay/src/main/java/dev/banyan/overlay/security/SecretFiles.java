@@ -1,8 +1,7 @@
 package dev.banyan.overlay.security;
 
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,18 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes keys, certificates and related files atomically and durably. Keys are never readable by other users. All methods block. */
@@ -115,22 +110,27 @@ public final class SecretFiles {
     public static void write(Path directory, List<Content> contents) throws IOException {
         try {
             createDirectory(directory);
+            List<AtomicFile.Staged> staged = new ArrayList<>();
             for (Content content : contents) {
-                writeNew(fresh(content.file()), content);
+                staged.add(owned(content.file(), content.permissions())
+                        .stage(content.text().getBytes(StandardCharsets.UTF_8)));
             }
-            for (Content content : contents) {
-                Files.move(fresh(content.file()), content.file(), StandardCopyOption.ATOMIC_MOVE);
+            for (AtomicFile.Staged file : staged) {
+                file.commit();
             }
         } catch (IOException e) {
             throw new IOException("cannot write to " + directory + ": " + reason(e), e);
         }
-        syncNames(directory);
     }
 
     /** Creates a directory for this user alone, unless it exists. Missing parents get the default permissions. */
     public static void createDirectory(Path directory) throws IOException {
         refuseForeignLinks(directory);
-        createDirectory(directory.toAbsolutePath(), permissions(directory, "rwx------"));
+        try {
+            owned(directory.toAbsolutePath(), "rwx------").createDirectories();
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(e.getFile() + " is not a directory", e);
+        }
     }
     /** Throws if this is root, and the path passes through another user's symbolic link to something that this user does not own. */
     public static void refuseForeignLinks(Path path) throws IOException {
@@ -149,19 +149,8 @@ public final class SecretFiles {
         }
     }
 
-    private static void createDirectory(Path directory, FileAttribute<?>[] attributes) throws IOException {
-        Path parent = directory.getParent();
-        if (parent == null || Files.isDirectory(directory)) {
-            return;
-        }
-        createDirectory(parent, new FileAttribute<?>[0]);
-        try {
-            inheritOwner(Files.createDirectory(directory, attributes));
-        } catch (FileAlreadyExistsException e) {
-            if (!Files.isDirectory(directory)) {
-                throw new IOException(directory + " is not a directory", e);
-            }
-        }
+    private static AtomicFile owned(Path path, String permissions) {
+        return AtomicFile.at(path).withPermissions(permissions).withSetup(SecretFiles::inheritOwner);
     }
 
     /** Gives a file that root has just created to the owner of its directory. */
@@ -179,42 +168,6 @@ public final class SecretFiles {
         } catch (FileSystemException e) {
             // Root in a container may lack CAP_CHOWN. It then runs the node itself.
         }
-    }
-
-    /** Makes new and deleted names in a directory durable, where the file system can. */
-    public static void syncNames(Path directory) {
-        try (FileChannel handle = FileChannel.open(directory, StandardOpenOption.READ)) {
-            handle.force(true);
-        } catch (IOException e) {
-            // Windows and some network file systems cannot sync a directory.
-        }
-    }
-
-    private static Path fresh(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
-    }
-
-    private static void writeNew(Path file, Content content) throws IOException {
-        Files.deleteIfExists(file); // left by an interrupted run
-        try (FileChannel channel = FileChannel.open(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                permissions(file, content.permissions()))) {
-            ByteBuffer bytes = ByteBuffer.wrap(content.text().getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        inheritOwner(file);
-    }
-
-    private static FileAttribute<?>[] permissions(Path file, String permissions) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : new FileAttribute<?>[0];
     }
 
     /** Describes a failure whose message from the JDK is only the file name. */

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PeerTrust;
@@ -223,7 +224,7 @@ final class SignedOrders {
         }
         Callbacks.POOL.execute(() -> {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                    directory.get(), file -> !file.toString().endsWith(".new"))) {
+                    directory.get(), file -> !file.toString().endsWith(AtomicFile.TEMPORARY_SUFFIX))) {
                 for (Path file : files) {
                     String key = String.valueOf(file.getFileName());
                     synchronized (lockOf(key)) {

@@ -21,6 +21,9 @@ class PackageDirectionTest {
     /** Every package may use it. */
     private static final String DIGEST = "overlay.digest";
 
+    /** Every package may use it, except the pure cores. */
+    private static final String DURABLE = "overlay.durable";
+
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
@@ -99,6 +102,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of("overlay.security", "tree.config"),
                 Part.of(DIGEST),
+                Part.of(DURABLE),
                 Part.of("overlay.buffer"),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),
@@ -637,6 +641,7 @@ class PackageDirectionTest {
                 .should()
                 .onlyDependOnClassesThat(foreign()
                         .or(residesIn(DIGEST))
+                        .or(residesIn(DURABLE))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)

@@ -78,7 +78,7 @@ final class ProcessFleet implements AutoCloseable {
     }
 
     /** Below those that systems give to whoever takes any port: nobody gets one while its node does not run. */
-    private static List<Integer> freePorts(int count) {
+    static List<Integer> freePorts(int count) {
         Set<Integer> ports = new LinkedHashSet<>();
         while (ports.size() < count) {
             int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);

@@ -1,20 +1,12 @@
 package dev.banyan.server.admin;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /**
  * The files in the state directory through which local tools find the admin API and authenticate. Each has one line, is
@@ -58,13 +50,11 @@ public final class AdminFiles {
 
     private void write(String name, String line) {
         Path target = stateDirectory.resolve(name);
-        Path unfinished = stateDirectory.resolve(name + ".new");
         try {
-            Files.deleteIfExists(unfinished);
-            try (OutputStream out = createForOwner(unfinished)) {
-                out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
-            }
-            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.at(target)
+                    .withPermissions(OWNER_ONLY)
+                    .withSetup(AdminFiles::restrictWithoutPosix)
+                    .write(line + "\n");
         } catch (IOException e) {
             throw new OverlayException(
                     "cannot write " + target + ": " + e
@@ -73,20 +63,14 @@ public final class AdminFiles {
         }
     }
 
-    private OutputStream createForOwner(Path file) throws IOException {
-        Set<StandardOpenOption> createNew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        if (stateDirectory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            FileAttribute<?> ownerOnly =
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY));
-            return Channels.newOutputStream(Files.newByteChannel(file, createNew, ownerOnly));
+    private static void restrictWithoutPosix(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return;
         }
-        OutputStream out = Channels.newOutputStream(Files.newByteChannel(file, createNew));
         File created = file.toFile();
         boolean restricted = created.setReadable(false, false) && created.setReadable(true, true);
         if (!restricted) {
-            out.close();
             throw new IOException("this file system cannot restrict read access");
         }
-        return out;
     }
 }

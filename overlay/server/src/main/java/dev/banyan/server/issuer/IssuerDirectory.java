@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.IssuerLocation;
 import dev.banyan.overlay.enrol.JoinToken;
@@ -159,9 +160,8 @@ public record IssuerDirectory(Path path) {
 
     /** Returns whether the token existed. */
     public boolean deleteToken(String id) throws IOException {
-        boolean deleted = TOKEN_ID.matcher(id).matches() && Files.deleteIfExists(file("tokens", id));
+        boolean deleted = TOKEN_ID.matcher(id).matches() && AtomicFile.at(file("tokens", id)).delete();
         if (deleted) {
-            SecretFiles.syncNames(path.resolve("tokens"));
             Files.deleteIfExists(file("uses", id));
         }
         return deleted;

@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.durable.AtomicFile;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -483,7 +484,7 @@ public final class IncomingFile implements ChunkFile {
     private void syncDirectory() {
         Path directory = target.getParent();
         if (directory != null) {
-            DirectorySync.sync(directory, opener);
+            AtomicFile.syncDirectory(directory, opener);
         }
     }
 

@@ -1,9 +1,10 @@
 package dev.banyan.overlay.fetch.cache;
 
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,13 +32,11 @@ final class CacheLabels {
 
     static void write(Path content, Label label) throws IOException {
         List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
-        Path temporary = ContentCache.temporaryFor(content);
-        try {
-            Files.write(temporary, label.hasDigests() ? lines : lines.subList(0, 2));
-            Files.move(temporary, of(content), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        AtomicFile.writeUnsynced(of(content), ContentCache.temporaryFor(content), out -> {
+            for (String line : label.hasDigests() ? lines : lines.subList(0, 2)) {
+                out.write((line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
+            }
+        });
     }
 
     private static String line(String text) {

@@ -5,16 +5,14 @@ import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.durable.AtomicFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /**
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
@@ -48,22 +46,16 @@ final class DigestFile implements Closeable {
     /** Replaces the digests of an entry atomically. */
     static void write(Path content, long contentBytes, int chunkBytes, VerifiedFile.ChunkDigests digests)
             throws IOException {
-        Path temporary = ContentCache.temporaryFor(content);
-        try {
-            try (DataOutputStream out =
-                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(temporary)))) {
-                out.writeInt(MAGIC);
-                out.writeInt(FORMAT);
-                out.writeInt(chunkBytes);
-                out.writeLong(contentBytes);
-                for (int index = 0; (long) index * chunkBytes < contentBytes; index++) {
-                    out.write(digests.of(index));
-                }
+        AtomicFile.writeUnsynced(of(content), ContentCache.temporaryFor(content), stream -> {
+            DataOutputStream out = new DataOutputStream(stream);
+            out.writeInt(MAGIC);
+            out.writeInt(FORMAT);
+            out.writeInt(chunkBytes);
+            out.writeLong(contentBytes);
+            for (int index = 0; (long) index * chunkBytes < contentBytes; index++) {
+                out.write(digests.of(index));
             }
-            Files.move(temporary, of(content), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        });
     }
 
     /**

@@ -1,13 +1,11 @@
 package dev.banyan.overlay.node.config;
 
 import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -122,36 +120,12 @@ public final class NodeDirectories {
     public void prepare() {
         check();
         for (Directory directory : directories) {
-            Path path = absolute(directory.path());
+            AtomicFile path = AtomicFile.at(absolute(directory.path()));
             try {
-                if (path.getParent() != null && !Files.isDirectory(path.getParent())) {
-                    Files.createDirectories(path.getParent());
-                }
-                create(path, directory.isPrivate());
+                (directory.isPrivate() ? path.withPermissions("rwx------") : path).createDirectories();
             } catch (IOException e) {
                 throw directory.unusable("it cannot be created (" + e + "); create it or choose another path");
             }
         }
-    }
-
-    private static void create(Path path, boolean isPrivate) throws IOException {
-        try {
-            if (!Files.isDirectory(path)) {
-                Files.createDirectory(path, attributes(path, isPrivate));
-            }
-        } catch (FileAlreadyExistsException e) {
-            if (!Files.isDirectory(path)) {
-                throw e;
-            }
-        }
-    }
-
-    private static FileAttribute<?>[] attributes(Path path, boolean isPrivate) {
-        boolean hasModes = path.getFileSystem().supportedFileAttributeViews().contains("posix");
-        return isPrivate && hasModes
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-                }
-                : new FileAttribute<?>[0];
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.control;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.seed.core.SeedAddress;
@@ -11,7 +12,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.slf4j.Logger;
@@ -141,7 +141,7 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("incarnation");
         try {
             long next = Math.max(nowMillis, last(file) + 1);
-            replace(file, Long.toString(next));
+            AtomicFile.at(file).write(Long.toString(next));
             return next;
         } catch (IOException e) {
             throw cannot("write", file, e);
@@ -176,7 +176,7 @@ public final class StateDirectory implements AutoCloseable {
     void remember(List<String> members) {
         Path file = directory.resolve("members");
         try {
-            replace(file, String.join("\n", members));
+            AtomicFile.at(file).write(String.join("\n", members));
         } catch (IOException e) {
             LOG.warn("cannot save the member list {}: {}", file, e.toString());
         }
@@ -201,7 +201,7 @@ public final class StateDirectory implements AutoCloseable {
         try {
             // After close, the directory may belong to another node.
             if (lockFile.isOpen()) {
-                replace(file, ContactsFile.write(seeds, contacts));
+                AtomicFile.at(file).write(ContactsFile.write(seeds, contacts));
             }
         } catch (IOException e) {
             LOG.warn("cannot save the contacts {}: {}", file, e.toString());
@@ -233,7 +233,7 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("edges");
         try {
             if (lockFile.isOpen()) {
-                replace(file, EDGES_FORMAT + "\n" + epoch + "\n");
+                AtomicFile.at(file).write(EDGES_FORMAT + "\n" + epoch + "\n");
             }
         } catch (IOException e) {
             LOG.warn("cannot save {}: {}", file, e.toString());
@@ -260,24 +260,11 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("cores");
         try {
             if (lockFile.isOpen()) {
-                replace(file, CORES_FORMAT + "\n" + String.join("\n", addresses) + "\n");
+                AtomicFile.at(file).write(CORES_FORMAT + "\n" + String.join("\n", addresses) + "\n");
             }
         } catch (IOException e) {
             LOG.warn("cannot save {}: {}", file, e.toString());
         }
-    }
-
-    private void replace(Path file, String text) throws IOException {
-        Path fresh = directory.resolve(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private static long last(Path file) throws IOException {

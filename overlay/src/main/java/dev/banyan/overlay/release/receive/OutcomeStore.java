@@ -1,6 +1,7 @@
 package dev.banyan.overlay.release.receive;
 
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.FileOrder;
 import dev.banyan.overlay.release.store.JsonFile;
 import java.io.IOException;
@@ -25,7 +26,7 @@ record OutcomeStore(Path directory) {
             return receipts;
         }
         try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + JsonFile.NEW + "}")) {
+                Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + AtomicFile.TEMPORARY_SUFFIX + "}")) {
             for (Path file : files) {
                 try {
                     StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class);
@@ -49,7 +50,7 @@ record OutcomeStore(Path directory) {
 
     void write(StoredOutcome receipt) {
         try {
-            Files.createDirectories(directory);
+            AtomicFile.at(directory).createDirectories();
             JsonFile.write(fileOf(receipt.key()), receipt);
         } catch (IOException e) {
             LOG.warn(

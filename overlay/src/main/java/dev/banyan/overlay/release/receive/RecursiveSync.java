@@ -1,7 +1,7 @@
 package dev.banyan.overlay.release.receive;
 
-import dev.banyan.overlay.bulk.disk.DirectorySync;
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestIndex;
 import dev.banyan.overlay.release.manifest.ManifestReader;
@@ -66,7 +66,7 @@ final class RecursiveSync {
                 ManifestEntry entry = entries.next();
                 Path path = root.resolve(RawNames.toPath(entry.path()));
                 if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
-                    DirectorySync.sync(path, opener);
+                    AtomicFile.syncDirectory(path, opener);
                 } else if (entry.kind() == ManifestEntry.Kind.FILE) {
                     try (FileChannel file = opener.open(path, READ)) {
                         file.force(true);

@@ -4,20 +4,14 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** Reads and writes the metadata files of versions. Unknown fields are ignored. Blocking. */
 public final class JsonFile {
-    /** Suffix of the file that is being written. */
-    public static final String NEW = ".new";
-
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .addModule(new Jdk8Module())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -39,21 +33,13 @@ public final class JsonFile {
         }
     }
 
-    /** Replaces the file atomically, after its new content is on disk. */
+    /** Replaces the file atomically and durably. */
     public static void write(Path file, Object value) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + NEW);
-        try (FileChannel channel = FileChannel.open(
-                fresh,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                LinkOption.NOFOLLOW_LINKS)) {
-            ByteBuffer bytes = ByteBuffer.wrap(MAPPER.writeValueAsBytes(value));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        write(file, value, FileOpener.SYSTEM);
+    }
+
+    /** As {@link #write(Path, Object)}, with another opener. */
+    public static void write(Path file, Object value, FileOpener opener) throws IOException {
+        AtomicFile.at(file, opener).write(MAPPER.writeValueAsBytes(value));
     }
 }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,13 +116,13 @@ public record SharedPaths(Path holder) {
             if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
                 Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
                 // If the link has been replaced since an earlier activation, the original is already there.
-                Files.move(
-                        inVersion,
-                        Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
-                                ? holder.resolve("displaced-" + UUID.randomUUID())
-                                : shipped);
+                Path saved = Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                        ? holder.resolve("displaced-" + UUID.randomUUID())
+                        : shipped;
+                AtomicFile.at(saved).moveFrom(inVersion);
             }
             Files.createSymbolicLink(inVersion, linkText(inVersion, storage.resolve(relative)));
+            AtomicFile.at(inVersion).syncName();
         });
     }
 
@@ -130,11 +131,11 @@ public record SharedPaths(Path holder) {
         Path shipped = holder.resolve(SHIPPED).resolve(relative);
         whileWritable(inVersion, () -> {
             if (isLink(inVersion, storage.resolve(relative))) {
-                Files.delete(inVersion);
+                AtomicFile.at(inVersion).delete();
             }
             if (Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
                     && !Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
-                Files.move(shipped, inVersion);
+                AtomicFile.at(inVersion).moveFrom(shipped);
             }
         });
         for (Path parent = relative.getParent();
@@ -162,7 +163,7 @@ public record SharedPaths(Path holder) {
         for (int count = 1; count < relative.getNameCount(); count++) {
             Path parent = root.resolve(relative.subpath(0, count));
             if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
-                whileWritable(parent, () -> VersionLayout.openToAll(Files.createDirectory(parent)));
+                whileWritable(parent, () -> VersionLayout.createOpenToAll(parent));
             } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
                 throw notDirectory(relative, relative.subpath(0, count));
             }

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release.store;
 
-import dev.banyan.overlay.bulk.disk.DirectorySync;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -88,13 +88,13 @@ public final class SharedStorage {
         for (int count = 0; count < relative.getNameCount(); count++) {
             Path parent = count == 0 ? root : root.resolve(relative.subpath(0, count));
             if (!Files.isDirectory(parent)) {
-                VersionLayout.openToAll(Files.createDirectory(parent));
+                VersionLayout.createOpenToAll(parent);
             }
         }
         if (inUse != null || isPlain(files, relative)) {
             publish((inUse == null ? files : inUse.files()).resolve(relative), shared);
         } else if (isDirectory(path)) {
-            VersionLayout.openToAll(Files.createDirectory(shared));
+            VersionLayout.createOpenToAll(shared);
         }
     }
 
@@ -155,12 +155,12 @@ public final class SharedStorage {
                 Files.getLastModifiedTime(older, LinkOption.NOFOLLOW_LINKS).toMillis();
         Path saved = root.resolve(REPLACED).resolve(relative).resolve(Long.toString(modifiedMillis));
         if (!Files.exists(saved, LinkOption.NOFOLLOW_LINKS)) {
+            AtomicFile.at(root.resolve(REPLACED), opener).createDirectories();
             // Private, because the directories that protected the file are not copied.
             if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.setPosixFilePermissions(
-                        Files.createDirectories(root.resolve(REPLACED)), PosixFilePermissions.fromString("rwx------"));
+                Files.setPosixFilePermissions(root.resolve(REPLACED), PosixFilePermissions.fromString("rwx------"));
             }
-            Files.createDirectories(Objects.requireNonNull(saved.getParent()));
+            AtomicFile.at(Objects.requireNonNull(saved.getParent()), opener).createDirectories();
             publish(older, saved);
         }
         if (isNewer) {
@@ -174,8 +174,7 @@ public final class SharedStorage {
         Path partial = to.resolveSibling(PARTIAL);
         RecursiveDelete.delete(partial);
         if (copy(from, partial)) {
-            Files.move(partial, to, StandardCopyOption.ATOMIC_MOVE);
-            DirectorySync.sync(Objects.requireNonNull(to.getParent()), opener);
+            AtomicFile.at(to, opener).moveFrom(partial);
         }
     }
 
@@ -201,7 +200,7 @@ public final class SharedStorage {
                     SharedPaths.whileWritable(copy, () -> copy(child, copy));
                 }
             }
-            DirectorySync.sync(to, opener);
+            AtomicFile.syncDirectory(to, opener);
         } else if (attributes.isRegularFile()) {
             try (FileChannel file = opener.open(to, Set.of(StandardOpenOption.READ))) {
                 file.force(true);

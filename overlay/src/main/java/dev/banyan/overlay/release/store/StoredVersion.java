@@ -1,6 +1,7 @@
 package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         if (text.isPresent()) {
             JsonFile.write(directory.resolve(name), text.get());
         } else {
-            Files.deleteIfExists(directory.resolve(name));
+            AtomicFile.at(directory.resolve(name)).delete();
         }
     }
 }

@@ -1,9 +1,11 @@
 package dev.banyan.overlay.release.store;
 
+import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.History;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -42,7 +44,7 @@ public final class VersionLayout {
     private static final String STATE = "banyan-state";
     private static final String DEPLOYMENT = "banyan-deployment";
     private static final Pattern OTHER_THAN_NEW_STATE =
-            Pattern.compile("(?!" + Pattern.quote(STATE + JsonFile.NEW) + "$).*", Pattern.DOTALL);
+            Pattern.compile("(?!" + Pattern.quote(STATE + AtomicFile.TEMPORARY_SUFFIX) + "$).*", Pattern.DOTALL);
 
     private final Path target;
     private final Path visible;
@@ -132,12 +134,18 @@ public final class VersionLayout {
     public Path createHome() throws IOException {
         Path home = home();
         if (!isDirectory(home)) {
-            openToAll(Files.createDirectories(home));
+            createOpenToAll(home);
         }
         if (!isMarked(home)) {
             JsonFile.write(home.resolve(STATE), readState());
         }
         return home;
+    }
+
+    /** Creates a directory durably, as {@link #openToAll} leaves it. Missing parents get the default permissions. */
+    static void createOpenToAll(Path directory) throws IOException {
+        AtomicFile.at(Objects.requireNonNull(directory.getParent())).createDirectories();
+        AtomicFile.at(directory).withSetup(VersionLayout::openToAll).createDirectories();
     }
 
     /** Whatever the node's umask is, the modes of the files that were sent decide who may read them. */
@@ -162,8 +170,8 @@ public final class VersionLayout {
         return State.INITIAL;
     }
 
-    void writeState(State state) throws IOException {
-        JsonFile.write(createHome().resolve(STATE), state);
+    void writeState(State state, FileOpener opener) throws IOException {
+        JsonFile.write(createHome().resolve(STATE), state, opener);
     }
 
     /** The file of the name's {@code DeploymentFile}, which need not exist. */

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.release.store;
 
-import dev.banyan.overlay.bulk.disk.DirectorySync;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
@@ -16,7 +16,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -193,15 +192,14 @@ public final class Versions {
      * @param holder of its files and manifest, in the same file system
      */
     public StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
-        JsonFile.write(holder.resolve(ABOUT), metadata);
         VersionLayout.openToAll(holder);
-        DirectorySync.sync(holder, opener);
+        // Also syncs the holder, with its mode and its other names.
+        JsonFile.write(holder.resolve(ABOUT), metadata, opener);
         Path home = layout.createHome();
         for (int number = nextNumber(); ; number++) {
             Path place = home.resolve(Integer.toString(number));
             try {
-                Files.move(holder, place, StandardCopyOption.ATOMIC_MOVE);
-                DirectorySync.sync(home, opener);
+                AtomicFile.at(place, opener).moveFrom(holder);
                 return new StoredVersion(number, place, metadata, Instant.now());
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
                 LOG.debug("{} was created by another node that shares the receive directory", place);
@@ -232,10 +230,7 @@ public final class Versions {
         }
         Path link = parent.resolve(VersionLayout.NEXT);
         Path receiveDirectory = parent.resolve("..").normalize();
-        Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, receiveDirectory.relativize(version.linkTarget()));
-        Files.move(link, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DirectorySync.sync(receiveDirectory, opener);
+        AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
         try {
             save(next);
         } catch (IOException e) {
@@ -245,8 +240,7 @@ public final class Versions {
     }
 
     private void save(History history) throws IOException {
-        layout.writeState(VersionLayout.State.of(history));
-        DirectorySync.sync(layout.createHome(), opener);
+        layout.writeState(VersionLayout.State.of(history), opener);
     }
 
     /** As {@link History#hookSucceeded}. */
@@ -309,7 +303,7 @@ public final class Versions {
     public void deleteAll() throws IOException {
         synchronized (lock()) {
             if (StoredName.isReceivedDirectory(target)) {
-                Files.delete(target);
+                AtomicFile.at(target, opener).delete();
             }
             for (StoredVersion version : all()) {
                 retire(version);
@@ -318,11 +312,10 @@ public final class Versions {
         sweep(Instant.EPOCH, Pins.NONE);
     }
 
-    private static void retire(StoredVersion version) throws IOException {
-        Files.move(
-                version.directory(),
-                version.directory().resolveSibling(version.number() + REMOVED),
-                StandardCopyOption.ATOMIC_MOVE);
+    /** The rename is durable before any file is deleted, so that a partly deleted version never regains its number. */
+    private void retire(StoredVersion version) throws IOException {
+        AtomicFile.at(version.directory().resolveSibling(version.number() + REMOVED), opener)
+                .moveFrom(version.directory());
     }
 
     private void deleteRemoved() throws IOException {

@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -290,7 +291,7 @@ class IncomingFileTest {
                     }
                 };
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(DirectorySync.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(AtomicFile.class);
         lines.start();
         logger.addAppender(lines);
         for (String name : List.of("a", "b")) {

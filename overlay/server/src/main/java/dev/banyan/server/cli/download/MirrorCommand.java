@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,10 +98,9 @@ public final class MirrorCommand {
                     console.error(
                             "kept " + path + ", which Banyan has not written; that registry does not use the mirror");
                 } else {
-                    Files.createDirectories(
-                            Objects.requireNonNull(path.toAbsolutePath().getParent()));
-                    Path fresh = Files.writeString(path.resolveSibling("hosts.toml.new"), MARKER + file.getValue());
-                    Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE);
+                    AtomicFile.at(Objects.requireNonNull(path.toAbsolutePath().getParent()))
+                            .createDirectories();
+                    AtomicFile.at(path).write(MARKER + file.getValue());
                     console.print("wrote " + path);
                 }
             } catch (IOException e) {

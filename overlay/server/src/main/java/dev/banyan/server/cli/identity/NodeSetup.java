@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.LocalMachine;
@@ -113,7 +114,7 @@ final class NodeSetup {
     Closeable lock() throws IOException {
         Path lock = identity().path().resolve("lock");
         try {
-            Files.createDirectories(Objects.requireNonNull(file.getParent()));
+            AtomicFile.at(Objects.requireNonNull(file.getParent())).createDirectories();
             if (!Files.isWritable(Files.exists(file) ? file : file.getParent()) && !isConfigured()) {
                 throw new AccessDeniedException(file.toString());
             }
@@ -270,8 +271,10 @@ final class NodeSetup {
                 + lines.stream().collect(Collectors.joining("\n  ", "banyan {\n  ", "\n}\n"));
         if (!has(ConfigFactory.parseString(text).getConfig("banyan"))) {
             SecretFiles.refuseForeignLinks(file);
+            // Appended in place, because the operator's file keeps its owner, mode and links.
             Files.writeString(
                     file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+            AtomicFile.at(file).syncName();
         }
     }
 

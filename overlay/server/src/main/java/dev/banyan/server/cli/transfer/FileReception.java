@@ -4,6 +4,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,7 +124,8 @@ final class FileReception {
         }
         try {
             // A received directory is a symbolic link to its current version.
-            return Files.move(staging.resolve(fileName).toRealPath(), target, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.at(target).moveFrom(staging.resolve(fileName).toRealPath());
+            return target;
         } catch (IOException e) {
             throw new CommandFailedException("cannot move " + fileName + " to " + target + " (--into): " + e, e);
         }

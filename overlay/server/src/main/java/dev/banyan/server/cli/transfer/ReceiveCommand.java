@@ -3,6 +3,7 @@ package dev.banyan.server.cli.transfer;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -175,7 +176,7 @@ public final class ReceiveCommand implements Runnable {
     private Path directory() {
         Path directory = into.toAbsolutePath().normalize();
         try {
-            Files.createDirectories(directory);
+            AtomicFile.at(directory).createDirectories();
         } catch (IOException e) {
             throw new CommandFailedException("cannot create the directory " + directory + " (--into): " + e, e);
         }
