@@ -1,5 +1,6 @@
 package dev.banyan.bench.fleet;
 
+import dev.banyan.server.cli.text.Format;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -77,8 +78,6 @@ record Snapshot(Map<String, NodeSample> nodes) {
         if (names.isEmpty()) {
             return "";
         }
-        int more = names.size() - NAMES_SHOWN;
-        return "; " + label + ": " + names.stream().limit(NAMES_SHOWN).collect(Collectors.joining(", "))
-                + (more > 0 ? " and " + more + " more" : "");
+        return "; " + label + ": " + Format.names(names, NAMES_SHOWN);
     }
 }

@@ -22,6 +22,7 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.release.store.HeldVersion;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.text.NameList;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -243,10 +244,7 @@ public final class Releases {
 
     private static void note(List<String> notes, String text, List<String> members) {
         if (!members.isEmpty()) {
-            int more = members.size() - LISTED_MAX;
-            notes.add(text
-                    + String.join(", ", members.subList(0, Math.min(members.size(), LISTED_MAX)))
-                    + (more > 0 ? " and " + more + " more" : ""));
+            notes.add(text + NameList.abbreviated(members, LISTED_MAX));
         }
     }
 }

@@ -77,7 +77,7 @@ class PackageDirectionTest {
                         "tree.narada",
                         "tree.member",
                         "tree.config"),
-                Part.of("overlay.membership.core", "tree.protocol", "tree.config"),
+                Part.of("overlay.membership.core", "overlay.text", "tree.config", "tree.protocol"),
                 Part.of(
                         "overlay.membership",
                         "overlay",
@@ -103,6 +103,7 @@ class PackageDirectionTest {
                 Part.of("overlay.security", "tree.config"),
                 Part.of(DIGEST),
                 Part.of(DURABLE),
+                Part.of("overlay.text"),
                 Part.of("overlay.buffer"),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),
@@ -184,7 +185,7 @@ class PackageDirectionTest {
                         "overlay.security",
                         "tree.config",
                         "tree.protocol"),
-                Part.of("overlay.deploy.core", "tree.protocol"),
+                Part.of("overlay.deploy.core", "overlay.text", "tree.protocol"),
                 Part.of(
                         "overlay.deploy",
                         "overlay",
@@ -239,6 +240,7 @@ class PackageDirectionTest {
                         "overlay.release.scan",
                         "overlay.release.store",
                         "overlay.state",
+                        "overlay.text",
                         "tree.protocol"),
                 Part.of("overlay.hook", "overlay.bulk.disk", "overlay.bulk.transfer", "tree.config", "tree.protocol"),
                 Part.of(
@@ -463,14 +465,15 @@ class PackageDirectionTest {
                         "tree.."),
                 Part.of(
                         "server.doctor",
+                        "overlay..",
+                        "overlay.text",
                         "server.admin",
                         "server.admin.json",
                         "server.daemon",
                         "server.issuer",
-                        "overlay..",
                         "tree.."),
                 Part.of("server", "server..", "overlay", "overlay.node.config", "overlay.status"),
-                Part.of("server.cli.text", "tree.config"),
+                Part.of("server.cli.text", "overlay.text", "tree.config"),
                 Part.of("server.cli", "server.cli.text", "overlay.fetch.origin.core"),
                 Part.of("server.cli.help", "server.cli", "server.cli.text"),
                 Part.of(

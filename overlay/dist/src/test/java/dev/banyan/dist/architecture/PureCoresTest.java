@@ -72,6 +72,7 @@ class PureCoresTest {
         "dev.banyan.tree.sim",
         "dev.banyan.overlay..core..",
         "dev.banyan.overlay.digest",
+        "dev.banyan.overlay.text",
         "dev.banyan.overlay.bulk.transfer",
         "dev.banyan.overlay.bulk.plan",
         "dev.banyan.overlay.bulk.coordinator",

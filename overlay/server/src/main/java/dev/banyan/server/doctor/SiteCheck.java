@@ -1,5 +1,6 @@
 package dev.banyan.server.doctor;
 
+import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Finds the members for which a transfer crosses between sites more often than once. */
 public final class SiteCheck {
@@ -51,7 +51,6 @@ public final class SiteCheck {
     }
 
     private static String names(List<MemberLine> members) {
-        return members.stream().limit(NAMES_MAX).map(MemberLine::name).collect(Collectors.joining(", "))
-                + (members.size() > NAMES_MAX ? " and " + (members.size() - NAMES_MAX) + " more" : "");
+        return NameList.abbreviated(members.stream().map(MemberLine::name).toList(), NAMES_MAX);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
+import dev.banyan.overlay.text.NameList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -289,8 +290,6 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private static String listed(List<String> members) {
-        int more = members.size() - NAMES_MAX;
-        return String.join(", ", members.stream().limit(NAMES_MAX).toList())
-                + (more > 0 ? " and " + more + " more" : "");
+        return NameList.abbreviated(members, NAMES_MAX);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.overlay.text.NameList;
 import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -251,8 +252,7 @@ public final class CoreDirectory {
     }
 
     static String shortened(List<String> nodes) {
-        return String.join(", ", nodes.subList(0, Math.min(NAMED_MAX, nodes.size())))
-                + (nodes.size() > NAMED_MAX ? " and " + (nodes.size() - NAMED_MAX) + " more" : "");
+        return NameList.abbreviated(nodes, NAMED_MAX);
     }
 
     /** See {@link CoreCluster#admitEdge}. */

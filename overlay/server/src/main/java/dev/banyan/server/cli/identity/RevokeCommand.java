@@ -270,8 +270,7 @@ public final class RevokeCommand implements Runnable {
     }
 
     private static String shown(List<String> names) {
-        return String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
-                + (names.size() > NAMES_SHOWN ? " and " + (names.size() - NAMES_SHOWN) + " more (see --json)" : "");
+        return Format.names(names, NAMES_SHOWN) + (names.size() > NAMES_SHOWN ? " (see --json)" : "");
     }
 
     private void list() {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.text;
 
+import dev.banyan.overlay.text.NameList;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -83,10 +84,7 @@ public final class Format {
 
     /** Lists the first {@code max} names and counts the others. */
     public static String names(List<String> names, int max) {
-        int more = names.size() - max;
-        return more <= 0
-                ? String.join(", ", names)
-                : String.join(", ", names.subList(0, max)) + " and " + more + " more";
+        return NameList.abbreviated(names, max);
     }
 
     /** As in {@code 1 child}, {@code 3 children}. */

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
 public final class TransferMonitor {
@@ -195,13 +194,11 @@ public final class TransferMonitor {
         if (report.succeeded() == report.members() || report.hooks() == null) {
             return;
         }
-        String where = report.hooks().failures().stream()
-                .limit(FAILURES_MAX)
+        List<String> where = report.hooks().failures().stream()
                 .map(f -> f.member() + " (" + HookText.of(f.hook()) + ")")
-                .collect(Collectors.joining(", "));
-        int more = report.hooks().failures().size() - FAILURES_MAX;
-        throw new CommandFailedException("the hook for " + report.fileName() + " failed on " + where
-                + (more > 0 ? " and " + more + " more" : "")
+                .toList();
+        throw new CommandFailedException("the hook for " + report.fileName() + " failed on "
+                + Format.names(where, FAILURES_MAX)
                 + (report.rollbackVersion() == null
                         ? "; send it again to rerun the hook"
                         : "; to run it again, use " + retry(report)
