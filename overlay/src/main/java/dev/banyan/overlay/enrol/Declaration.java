@@ -33,12 +33,19 @@ public record Declaration(String linkAddress, List<String> senders) {
     /** Returns the declaration for the section {@code banyan.receive}. */
     public static Declaration of(String linkAddress, Section banyan) {
         Section receive = banyan.section("receive");
+        return of(
+                linkAddress,
+                receive.texts("hook-from"),
+                receive.texts("from"),
+                banyan.has("deploy.from") ? banyan.texts("deploy.from") : List.of());
+    }
+
+    /** Returns the declaration of a node that accepts hooks, files and deployments from these nodes. */
+    public static Declaration of(
+            String linkAddress, List<String> hooksFrom, List<String> filesFrom, List<String> deploymentsFrom) {
         return new Declaration(
                 linkAddress,
-                Stream.of(
-                                receive.texts("hook-from"),
-                                receive.texts("from"),
-                                banyan.has("deploy.from") ? banyan.texts("deploy.from") : List.<String>of())
+                Stream.of(hooksFrom, filesFrom, deploymentsFrom)
                         .flatMap(List::stream)
                         .toList());
     }

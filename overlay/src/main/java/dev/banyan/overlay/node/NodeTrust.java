@@ -113,14 +113,11 @@ public final class NodeTrust {
                 wiring.links());
         this.visits = new RecordVisits(wiring.links());
         this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
-        this.declaration = new Declaration(
+        this.declaration = Declaration.of(
                 wiring.linkAddress(),
-                Stream.of(
-                                settings.hook().from(),
-                                settings.sources().from(),
-                                settings.deploy().from())
-                        .flatMap(List::stream)
-                        .toList());
+                settings.hook().from(),
+                settings.sources().from(),
+                settings.deploy().from());
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
         records.start(new Events());
     }
@@ -132,6 +129,12 @@ public final class NodeTrust {
     /** The node's durable records. */
     public RecordService records() {
         return records;
+    }
+
+    /** The latest record in which a CA announces the {@link IssuerLocation}. */
+    public CompletableFuture<Optional<DurableRecord>> issuerRecord() {
+        return records.query(
+                table -> table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.AUTHORITY)));
     }
 
     /** The node's TLS; empty without certificates. */
@@ -352,9 +355,7 @@ public final class NodeTrust {
                 }
             });
             if (record.id().isOfAuthority() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
-                var unused = records.query(table -> table.winner(
-                                IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.AUTHORITY)))
-                        .thenAccept(winner -> winner.ifPresent(this::announced));
+                var unused = issuerRecord().thenAccept(winner -> winner.ifPresent(this::announced));
             }
         }
 

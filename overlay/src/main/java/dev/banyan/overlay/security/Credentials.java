@@ -30,7 +30,7 @@ final class Credentials {
      * Netty passes the key through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
      * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.
      */
-    private static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
+    static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
                     && Security.getAlgorithms("KeyStore").contains("JKS")
             ? "JKS"
             : KeyStore.getDefaultType();

@@ -5,10 +5,13 @@ import dev.banyan.tree.config.Section;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.net.Socket;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
@@ -38,6 +41,15 @@ public final class NodeTls implements AutoCloseable {
     private NodeTls(VerifiedTls first) {
         this.present = first;
         this.trust = new PeerTrust(first.credentials().trusted());
+    }
+
+    /** Returns a context in which only the server authenticates, for clients that have no certificate yet. */
+    public static SslContext serverOnly(Signer server) throws SSLException {
+        return SslContextBuilder.forServer(server.key(), server.chain())
+                .sslProvider(SslProvider.JDK)
+                .keyStoreType(Credentials.KEY_STORE_TYPE)
+                .protocols("TLSv1.3")
+                .build();
     }
 
     /**

@@ -12,18 +12,16 @@ import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.RevocationSweep;
 import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Expiry;
+import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Section;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,11 +64,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     private IssuerService(IssuerDirectory directory) throws IOException {
         this.directory = directory;
-        Signer key = directory.key();
-        this.context = SslContextBuilder.forServer(key.key(), key.chain())
-                .sslProvider(SslProvider.JDK)
-                .protocols("TLSv1.3")
-                .build();
+        this.context = NodeTls.serverOnly(directory.key());
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -169,8 +163,9 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private boolean announce(OverlayNode node, NodeHost host) throws IOException {
         Signer authority = directory.ca().read().signer();
         List<DurableRecord> known = await(node.trust().records().query(RecordTable::all));
+        String author = RecordSignatures.authorOf(authority.certificate());
         Set<String> signed = known.stream()
-                .filter(record -> record.id().author().equals(RecordSignatures.authorOf(authority.certificate())))
+                .filter(record -> record.id().author().equals(author))
                 .map(record -> record.id().key())
                 .collect(Collectors.toSet());
         for (DurableRecord record : Stream.concat(known.stream(), directory.ca().revocations().load().stream())
@@ -181,10 +176,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             }
         }
         byte[] location = directory.at(List.of(node.dataAddress())).encode();
-        Optional<DurableRecord> last = await(node.trust()
-                .records()
-                .query(table ->
-                        table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.AUTHORITY))));
+        Optional<DurableRecord> last = await(node.trust().issuerRecord());
         if (!signed.contains(IssuerLocation.RECORD_KEY)
                 || last.filter(record -> Arrays.equals(record.body(), location)).isEmpty()) {
             // An issuer that was restored from a backup may not know the last sequence.
