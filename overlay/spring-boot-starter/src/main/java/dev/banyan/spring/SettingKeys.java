@@ -89,8 +89,9 @@ final class SettingKeys {
     }
 
     private SettingKey add(SettingKey key) {
-        byLetters.putIfAbsent(letters(String.join("", key.path())), key);
-        return byPath.computeIfAbsent(uniform(key.path()), path -> key);
+        List<String> uniform = uniform(key.path());
+        byLetters.putIfAbsent(String.join("", uniform), key);
+        return byPath.computeIfAbsent(uniform, path -> key);
     }
 
     /** Returns the names of Banyan's own settings, for property sources that cannot list their properties. */

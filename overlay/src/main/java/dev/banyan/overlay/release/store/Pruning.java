@@ -1,7 +1,6 @@
 package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.release.core.History;
-import dev.banyan.overlay.release.core.Version;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,12 +40,7 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins) {
 
     /** Says what the versions that await pruning take and when they go; empty if there are none. Blocking. */
     public Optional<String> describeSurplus(Versions versions) throws IOException {
-        List<StoredVersion> surplus = new ArrayList<>();
-        for (Version version : versions.history().surplus()) {
-            surplus.add(versions.get(version.number()));
-        }
-        List<Integer> pinned = versions.pinned(pins);
-        surplus.removeIf(version -> pinned.contains(version.number()));
+        List<StoredVersion> surplus = new ArrayList<>(versions.surplus(pins));
         surplus.sort(Comparator.comparing(StoredVersion::lastUse));
         if (surplus.isEmpty()) {
             return Optional.empty();

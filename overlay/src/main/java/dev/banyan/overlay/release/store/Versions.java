@@ -118,7 +118,10 @@ public final class Versions {
     }
 
     public History history() throws IOException {
-        List<StoredVersion> all = all();
+        return historyOf(all());
+    }
+
+    private History historyOf(List<StoredVersion> all) throws IOException {
         Optional<Version> current = currentOf(all).map(StoredVersion::asVersion);
         VersionLayout.State state = layout.readState();
         // The state is written after the link, and not at all by older nodes.
@@ -132,7 +135,11 @@ public final class Versions {
 
     /** @throws StoreException if the version has been pruned */
     public StoredVersion get(int number) throws IOException {
-        return all().stream()
+        return numbered(all(), number);
+    }
+
+    private StoredVersion numbered(List<StoredVersion> all, int number) throws StoreException {
+        return all.stream()
                 .filter(version -> version.number() == number)
                 .findFirst()
                 .orElseThrow(() -> removed(number));
@@ -147,11 +154,12 @@ public final class Versions {
     /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
     public Optional<StoredVersion> take(VersionId id) throws IOException {
         synchronized (lock()) {
-            Optional<Version> found = history().find(id);
+            List<StoredVersion> all = all();
+            Optional<Version> found = historyOf(all).find(id);
             if (found.isEmpty()) {
                 return Optional.empty();
             }
-            StoredVersion version = get(found.get().number());
+            StoredVersion version = numbered(all, found.get().number());
             setLastUse(version, Instant.now());
             return Optional.of(version);
         }
@@ -261,13 +269,10 @@ public final class Versions {
     /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
     public void sweep(Instant now, Pins pins) throws IOException {
         synchronized (lock()) {
-            List<Integer> pinned = pinned(pins);
-            for (Version version : history().prunable(now.toEpochMilli())) {
-                if (pinned.contains(version.number())) {
-                    continue;
-                }
-                LOG.info("pruning version {} of {}", version.id().shortText(), target);
-                retire(get(version.number()));
+            List<StoredVersion> all = all();
+            for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
+                LOG.info("pruning version {} of {}", version.asVersion().id().shortText(), target);
+                retire(version);
             }
         }
         deleteRemoved();
@@ -276,18 +281,30 @@ public final class Versions {
         }
     }
 
-    /** The numbers of the pinned copies. */
-    List<Integer> pinned(Pins pins) throws IOException {
-        List<Integer> numbers = new ArrayList<>();
-        for (VersionId id : pins.of(layout)) {
-            best(id).ifPresent(version -> numbers.add(version.number()));
+    /** The {@link History#surplus} versions that are not pinned. */
+    List<StoredVersion> surplus(Pins pins) throws IOException {
+        List<StoredVersion> all = all();
+        return unpinned(all, historyOf(all).surplus(), pins);
+    }
+
+    private List<StoredVersion> unpinned(List<StoredVersion> all, List<Version> candidates, Pins pins)
+            throws IOException {
+        List<StoredVersion> unpinned = new ArrayList<>();
+        for (Version candidate : candidates) {
+            unpinned.add(numbered(all, candidate.number()));
         }
-        return numbers;
+        for (VersionId id : pins.of(layout)) {
+            bestOf(all, id).ifPresent(pinned -> unpinned.removeIf(version -> version.number() == pinned.number()));
+        }
+        return unpinned;
     }
 
     /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */
     public Optional<StoredVersion> best(VersionId id) throws IOException {
-        List<StoredVersion> all = all();
+        return bestOf(all(), id);
+    }
+
+    private Optional<StoredVersion> bestOf(List<StoredVersion> all, VersionId id) throws IOException {
         Optional<StoredVersion> current = currentOf(all);
         return all.stream()
                 .filter(version -> id.isExact()
