@@ -25,7 +25,7 @@ public final class FaultInjector {
     public OverlayNode start(OverlaySettings settings) {
         Config config = settings.with("banyan.pekko.remote.artery.advanced.test-mode", true)
                 .config();
-        OverlayNode node = OverlayNode.start(config, Optional.empty(), Map.of(), Network::new);
+        OverlayNode node = NodeStartup.start(config, Optional.empty(), Map.of(), Network::new);
         if (!node.settings().edge().isEdge()) {
             node.followControl(system -> {
                 synchronized (cores) {

@@ -10,22 +10,15 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.deploy.DeploymentFile;
 import dev.banyan.overlay.deploy.DeploymentRecords;
-import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
-import dev.banyan.overlay.hook.HookProgram;
-import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.LinkCounters;
 import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.Identity;
@@ -38,11 +31,7 @@ import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.node.config.EdgeSettings;
-import dev.banyan.overlay.node.config.Exposure;
-import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.node.config.NodeDirectories;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.overlay.node.control.ControlPlane;
 import dev.banyan.overlay.node.control.StateDirectory;
 import dev.banyan.overlay.node.time.LoopClock;
@@ -50,31 +39,20 @@ import dev.banyan.overlay.node.time.NodeClock;
 import dev.banyan.overlay.node.time.NodeTimer;
 import dev.banyan.overlay.node.time.PauseLog;
 import dev.banyan.overlay.node.time.RunningClock;
-import dev.banyan.overlay.records.RecordFiles;
-import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.RecordVisits;
 import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
-import dev.banyan.overlay.release.receive.ReceivedFiles;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.seed.core.SeedCore;
-import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.NonBlockingThread;
-import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,7 +60,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
@@ -122,8 +99,6 @@ public final class OverlayNode implements Overlay {
     private final ScheduledExecutorService timer;
 
     private final NodeServices services;
-    private final Hooks hooks;
-    private final FetchResources origins;
     private final Pacer sourceLimit;
     private final Pacer crossSiteLimit;
     private volatile NodeLimits limits;
@@ -136,7 +111,7 @@ public final class OverlayNode implements Overlay {
     private final NodeShutdown shutdown;
 
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic tasks end when the timer is shut down
-    private OverlayNode(
+    OverlayNode(
             NodeSettings settings,
             Optional<NodeCredentials> credentials,
             List<DurableRecord> records,
@@ -185,38 +160,11 @@ public final class OverlayNode implements Overlay {
                 settings.bulk().sourceLimitBitsPerSecond());
         this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
         this.crossSiteLimit = links.pacer(links.nextLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
-        this.origins = new FetchResources(settings.origin(), settings.name());
-        ReceivedDirectories directories = new ReceivedDirectories(
-                settings.bulk().receiveOwners(), FileOpener.SYSTEM, InstantSource.system(), disk::offer, DeploymentFile::pinnedIds);
-        settings.group()
-                .receiveDirectory()
-                .filter(Files::isDirectory)
-                .ifPresent(path -> disk.offer(() -> directories.sweepAll(path)));
-        // Without a state directory there is no hook.
-        this.hooks = new Hooks(
-                settings.hook(),
-                settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
-                settings.name(),
-                directories::hookSucceeded);
         TransferFactory transfers =
                 new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock);
-        this.services = new NodeServices(
-                transfers,
-                settings.send(),
-                new AtomicLong(),
-                directories,
-                new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
-                hooks,
-                disk,
-                origins,
-                new SourcePolicy(
-                        settings.sources(),
-                        settings.cluster(),
-                        tls,
-                        settings.stateDirectory().map(path -> path.resolve("signed")),
-                        InstantSource.system()),
-                new DeploymentRecords(settings.name(), settings.deploy(), trust.records(), records),
-                settings.stateDirectory());
+        DeploymentRecords deployments =
+                new DeploymentRecords(settings.name(), settings.deploy(), trust.records(), records);
+        this.services = NodeStartup.services(settings, transfers, disk, tls, deployments);
         this.shutdown = new NodeShutdown(
                 settings,
                 new NodeShutdown.Components(
@@ -292,71 +240,15 @@ public final class OverlayNode implements Overlay {
 
     /** Like {@link #start(Config)}, for a node that may be the issuer. */
     public static OverlayNode start(Config asked, Optional<EnrolmentPort> enrolment) {
-        return start(asked, enrolment, System.getenv(), UnaryOperator.identity());
+        return NodeStartup.start(asked, enrolment, System.getenv(), UnaryOperator.identity());
     }
 
-    /** @param network wraps the configured emulation */
-    static OverlayNode start(
-            Config asked,
-            Optional<EnrolmentPort> enrolment,
-            Map<String, String> environment,
-            UnaryOperator<EmulatedNetwork> network) {
-        NodeConfig.refuseUnknownKeys(asked);
-        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(asked, environment)));
-        Section banyan = Section.at(config, "banyan");
-        NodeSettings settings = NodeSettings.from(banyan, network);
-        NodeDirectories.of(banyan, settings).prepare();
-        HookProgram.check(banyan.section("receive"));
-        Exposure.warn(settings);
-        Optional<StateDirectory> state =
-                settings.stateDirectory().map(directory -> StateDirectory.take(directory, settings.name()));
-        Optional<NodeTls> tls = Optional.empty();
-        try {
-            Optional<NodeCredentials> credentials = NodeCredentials.read(banyan, settings, enrolment);
-            tls = credentials.map(NodeCredentials::tls);
-            tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.library()));
-            List<DurableRecord> records = state.isEmpty()
-                    ? List.of()
-                    : RecordService.load(
-                            RecordFiles.in(settings.stateDirectory().orElseThrow()), tls);
-            return start(settings, credentials, records, state, ControlPlane.start(settings, tls, config));
-        } catch (IOException | RuntimeException e) {
-            tls.ifPresent(NodeTls::close);
-            state.ifPresent(StateDirectory::close);
-            throw e instanceof RuntimeException known
-                    ? known
-                    : new OverlayException(
-                            "node " + settings.name() + " cannot read its state directory: " + e.getMessage(), e);
-        }
-    }
-
-    private static OverlayNode start(
-            NodeSettings settings,
-            Optional<NodeCredentials> credentials,
-            List<DurableRecord> records,
-            Optional<StateDirectory> state,
-            ControlPlane control) {
-        OverlayNode node;
-        try {
-            node = new OverlayNode(settings, credentials, records, state, control);
-        } catch (LinkServiceException e) {
-            control.terminate(NodeShutdown.ABANDON_TIME);
-            throw new OverlayException("node " + settings.name() + ": " + e.getMessage(), e);
-        } catch (RuntimeException e) {
-            control.terminate(NodeShutdown.ABANDON_TIME);
-            throw e;
-        }
-        try {
-            node.trust.catchUp();
-            control.join(
-                    new ControlPlane.Node(node.self, state, node.clock, node.groups.values(), node.mail, node::giveUp));
-            node.started = true;
-            state.ifPresent(directory -> node.hooks.resume());
-            return node;
-        } catch (RuntimeException e) {
-            node.crash();
-            throw e;
-        }
+    /** Joins the cluster in the background, and resumes pending hooks. Called once, after construction. */
+    void begin() {
+        trust.catchUp();
+        control.join(new ControlPlane.Node(self, state, clock, groups.values(), mail, this::giveUp));
+        started = true;
+        state.ifPresent(directory -> services.hooks().resume());
     }
 
     /** The node cannot stay; its owner hears of it by {@link #ended}. */
@@ -427,7 +319,7 @@ public final class OverlayNode implements Overlay {
 
     /** Returns the HTTP client, cache and threads for downloads. */
     public FetchResources origins() {
-        return origins;
+        return services.fetch();
     }
 
     /** The event loops and the timer, each of which has one thread. */

@@ -1,0 +1,149 @@
+package dev.banyan.overlay.node;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.deploy.DeploymentFile;
+import dev.banyan.overlay.deploy.DeploymentRecords;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.hook.HookProgram;
+import dev.banyan.overlay.hook.Hooks;
+import dev.banyan.overlay.link.EnrolmentPort;
+import dev.banyan.overlay.link.LinkServiceException;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.member.NodeServices;
+import dev.banyan.overlay.node.config.Exposure;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.config.NodeDirectories;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.config.PekkoConfig;
+import dev.banyan.overlay.node.control.ControlPlane;
+import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.records.RecordFiles;
+import dev.banyan.overlay.records.RecordService;
+import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.receive.ReceivedFiles;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.signing.SourcePolicy;
+import dev.banyan.overlay.transfers.TransferFactory;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Validates a configuration, acquires a node's resources in order, and releases them if the node cannot start. Blocking. */
+final class NodeStartup {
+    private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
+
+    private NodeStartup() {}
+
+    /** @param network wraps the configured emulation */
+    static OverlayNode start(
+            Config asked,
+            Optional<EnrolmentPort> enrolment,
+            Map<String, String> environment,
+            UnaryOperator<EmulatedNetwork> network) {
+        NodeConfig.refuseUnknownKeys(asked);
+        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(asked, environment)));
+        Section banyan = Section.at(config, "banyan");
+        NodeSettings settings = NodeSettings.from(banyan, network);
+        NodeDirectories.of(banyan, settings).prepare();
+        HookProgram.check(banyan.section("receive"));
+        Exposure.warn(settings);
+        Optional<StateDirectory> state =
+                settings.stateDirectory().map(directory -> StateDirectory.take(directory, settings.name()));
+        Optional<NodeTls> tls = Optional.empty();
+        try {
+            Optional<NodeCredentials> credentials = NodeCredentials.read(banyan, settings, enrolment);
+            tls = credentials.map(NodeCredentials::tls);
+            tls.ifPresent(own -> LOG.info("node {}: links use TLS 1.3 ({})", settings.name(), own.library()));
+            List<DurableRecord> records = state.isEmpty()
+                    ? List.of()
+                    : RecordService.load(
+                            RecordFiles.in(settings.stateDirectory().orElseThrow()), tls);
+            return start(settings, credentials, records, state, ControlPlane.start(settings, tls, config));
+        } catch (IOException | RuntimeException e) {
+            tls.ifPresent(NodeTls::close);
+            state.ifPresent(StateDirectory::close);
+            throw e instanceof RuntimeException known
+                    ? known
+                    : new OverlayException(
+                            "node " + settings.name() + " cannot read its state directory: " + e.getMessage(), e);
+        }
+    }
+
+    private static OverlayNode start(
+            NodeSettings settings,
+            Optional<NodeCredentials> credentials,
+            List<DurableRecord> records,
+            Optional<StateDirectory> state,
+            ControlPlane control) {
+        OverlayNode node;
+        try {
+            node = new OverlayNode(settings, credentials, records, state, control);
+        } catch (LinkServiceException e) {
+            control.terminate(NodeShutdown.ABANDON_TIME);
+            throw new OverlayException("node " + settings.name() + ": " + e.getMessage(), e);
+        } catch (RuntimeException e) {
+            control.terminate(NodeShutdown.ABANDON_TIME);
+            throw e;
+        }
+        try {
+            node.begin();
+            return node;
+        } catch (RuntimeException e) {
+            node.crash();
+            throw e;
+        }
+    }
+
+    /** Creates the services that a node's groups share, and schedules the pruning of its receive directory. */
+    static NodeServices services(
+            NodeSettings settings,
+            TransferFactory transfers,
+            DiskPool disk,
+            Optional<NodeTls> tls,
+            DeploymentRecords deployments) {
+        FetchResources origins = new FetchResources(settings.origin(), settings.name());
+        ReceivedDirectories directories = new ReceivedDirectories(
+                settings.bulk().receiveOwners(), FileOpener.SYSTEM, InstantSource.system(), disk::offer, DeploymentFile::pinnedIds);
+        settings.group()
+                .receiveDirectory()
+                .filter(Files::isDirectory)
+                .ifPresent(path -> disk.offer(() -> directories.sweepAll(path)));
+        // Without a state directory there is no hook.
+        Hooks hooks = new Hooks(
+                settings.hook(),
+                settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
+                settings.name(),
+                directories::hookSucceeded);
+        return new NodeServices(
+                transfers,
+                settings.send(),
+                new AtomicLong(),
+                directories,
+                new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
+                hooks,
+                disk,
+                origins,
+                new SourcePolicy(
+                        settings.sources(),
+                        settings.cluster(),
+                        tls,
+                        settings.stateDirectory().map(path -> path.resolve("signed")),
+                        InstantSource.system()),
+                deployments,
+                settings.stateDirectory());
+    }
+}
