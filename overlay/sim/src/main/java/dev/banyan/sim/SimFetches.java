@@ -74,9 +74,7 @@ public final class SimFetches {
     }
 
     void look(String key) {
-        if (cached.contains(key)) {
-            shell.after(0, () -> apply(core.foundInCache(key)));
-        }
+        shell.after(0, () -> apply(core.lookedUp(key, cached.contains(key))));
     }
 
     void fetch(CoordinatorEffect.FetchOrigin effect) {

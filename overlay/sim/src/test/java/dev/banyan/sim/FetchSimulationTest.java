@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -262,7 +263,46 @@ class FetchSimulationTest {
         group.origin().serve(BYTES, CHUNK, 200_000);
         group.want(second, KEY);
         getIt(group, List.of(second), Duration.ofSeconds(10));
-        assertFetched(group, 1.3);
+        assertFetched(group, 1);
+        assertFetchCount(group, 1);
+    }
+
+    private static void assertFetchCount(SimGroup group, int count) {
+        assertThat(group.origin().fetchCount())
+                .as(SimGroups.rerun(group.simulation()))
+                .isEqualTo(count);
+    }
+
+    @Test
+    void contentIsNotDownloadedAgainAfterNewerOffersHaveDisplacedIt() {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(1, 2, KEEP), 4, UPLINK);
+        group.origin().serve(CHUNK, CHUNK, UPLINK);
+        group.want(1, KEY);
+        getIt(group, List.of(1), Duration.ofSeconds(10));
+        int newer = 140;
+        for (int i = 0; i < newer; i++) {
+            group.want(1, KEY + i);
+            group.simulation().runFor(Duration.ofMillis(100));
+        }
+        group.simulation().runFor(Duration.ofSeconds(2));
+        group.want(2, KEY);
+        getIt(group, List.of(2), Duration.ofSeconds(10));
+        assertFetchCount(group, 1 + newer);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void cachedContentIsNotDownloadedAgainAfterItsSourceHasDied(long seed) {
+        SimGroup group = grown(seed);
+        for (int client : List.of(MEMBERS - 1, 1)) {
+            group.want(client, KEY);
+            getIt(group, List.of(client), Duration.ofSeconds(10));
+        }
+        group.crash(MEMBERS - 1);
+        group.simulation().runFor(Duration.ofSeconds(20));
+        group.want(2, KEY);
+        getIt(group, List.of(2), Duration.ofSeconds(30));
+        assertFetchCount(group, 1);
     }
 
     @ParameterizedTest

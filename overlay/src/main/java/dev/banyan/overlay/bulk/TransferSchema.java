@@ -31,6 +31,7 @@ public final class TransferSchema {
                     new Kind(TransferMessage.FetchProgressed.class, "T.FetchProgressed"),
                     new Kind(TransferMessage.ContentSought.class, "T.ContentSought"),
                     new Kind(TransferMessage.ContentKept.class, "T.ContentKept"),
+                    new Kind(TransferMessage.CachesSearched.class, "T.CachesSearched"),
                     new Kind(MemberState.Waiting.class, "M.Waiting"),
                     new Kind(MemberState.Receiving.class, "M.Receiving"),
                     new Kind(MemberState.Verified.class, "M.Verified"),

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * client's miss and its turn on the loop; such a client must look again instead of starting a download. Any thread.
  */
 final class CacheLookups {
-    /** At most one for each client thread. */
+    /** At most one for each client thread, and one for each query of the group that this node has yet to answer. */
     private final Set<Lookup> open = ConcurrentHashMap.newKeySet();
 
     /** One attempt to find content in the cache or else in the group. */

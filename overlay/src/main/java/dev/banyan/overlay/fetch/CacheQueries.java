@@ -53,7 +53,7 @@ final class CacheQueries {
         }
         open.put(key, answer);
         if (download == null) {
-            // The root grants this node the download, which lapses; meanwhile all members check their caches.
+            // If no member has it cached, the root grants this node a lease, which lapses.
             wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
         } else {
             downloads.put(key, download);

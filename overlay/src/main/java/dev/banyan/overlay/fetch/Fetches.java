@@ -182,14 +182,29 @@ public final class Fetches implements FetchHandler {
 
     @Override
     public void lookUp(String key) {
-        resources
-                .store()
-                .ifPresent(store -> resources.downloads().offer(() -> {
-                    if ((store.has(key) && !UnsizedDownload.hasFailed(store, key))
-                            || outputs.find(key).isPresent()) {
-                        later(() -> core.foundInCache(key));
-                    }
-                }));
+        if (resources.store().isEmpty()) {
+            later(() -> core.lookedUp(key, false));
+            return;
+        }
+        CacheLookups.Lookup lookup = lookups.begin(key);
+        try {
+            resources.downloads().execute(() -> {
+                boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
+                        || outputs.find(key).isPresent();
+                group.later(() -> lookedUp(lookup, found));
+            });
+        } catch (RejectedExecutionException e) {
+            group.later(() -> lookedUp(lookup, false));
+        }
+    }
+
+    private void lookedUp(CacheLookups.Lookup lookup, boolean found) {
+        lookup.close();
+        if (!found && lookup.isStale()) {
+            lookUp(lookup.key());
+        } else {
+            apply(core.lookedUp(lookup.key(), found));
+        }
     }
 
     @Override
@@ -488,8 +503,8 @@ public final class Fetches implements FetchHandler {
             Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
             file = output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
         } catch (StoreException e) {
-            // The grant lapses, and a member that waits for the content downloads it.
             LOG.debug("{} is no longer cached", key, e);
+            group.later(() -> wiring.tell((coordinator, now) -> coordinator.declined(now, key, effect.grant())));
             return;
         }
         TransferHeader header =

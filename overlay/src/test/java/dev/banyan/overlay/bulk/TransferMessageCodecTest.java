@@ -151,7 +151,9 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 new TransferMessage.RouteWanted(ID, SOURCE),
                 new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
                 new TransferMessage.Progress(ID, 1L << 40),
-                new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))));
+                new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))),
+                new TransferMessage.ContentSought("key", Optional.of(7L)),
+                new TransferMessage.CachesSearched("key", 7));
     }
 
     @Test

@@ -98,11 +98,6 @@ class DownloadPropertyTest {
         }
 
         @Override
-        public boolean hasCachePerClient() {
-            return false;
-        }
-
-        @Override
         public List<Path> cached(String name) {
             return store.items().stream().map(ContentCache.Item::path).sorted().toList();
         }

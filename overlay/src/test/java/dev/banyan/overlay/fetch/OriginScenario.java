@@ -32,9 +32,6 @@ public final class OriginScenario {
         /** Downloads for a client; different clients may use different nodes. */
         byte[] download(int client, URI uri, FetchOptions options) throws IOException;
 
-        /** Whether each client has a cache of its own. Between members, content is shared only while it is on offer. */
-        boolean hasCachePerClient();
-
         /** The complete cache files with this display name. */
         List<Path> cached(String name);
     }
@@ -247,7 +244,7 @@ public final class OriginScenario {
         boolean[] cached = new boolean[2];
         for (int step = 0, steps = 3 + random.nextInt(6); step < steps; step++) {
             int client = disturb(downloader, cached);
-            int variant = audience == Audience.EVERYONE && !hasDate() && !downloader.hasCachePerClient() ? 0 : client;
+            int variant = audience == Audience.EVERYONE && !hasDate() ? 0 : client;
             long readBefore = bytesRead();
             int versionBefore = version();
             boolean breaks = breaks();

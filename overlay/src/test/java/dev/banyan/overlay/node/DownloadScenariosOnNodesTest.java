@@ -109,11 +109,6 @@ class DownloadScenariosOnNodesTest {
         }
 
         @Override
-        public boolean hasCachePerClient() {
-            return true;
-        }
-
-        @Override
         public List<Path> cached(String name) {
             return NAMES.stream()
                     .flatMap(node -> new ContentCache(cache(node), 0).items().stream())

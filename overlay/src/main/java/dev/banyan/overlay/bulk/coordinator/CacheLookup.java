@@ -2,70 +2,259 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a member that has cached the content which another member starts to download. All members are queried, and the first that has it
- * in the nearest site becomes the source instead. Recipients keep the bytes that were downloaded until then.
+ * Finds the keeper, a member with content in its cache, that is nearest to a claimant. The query travels down the tree. Keepers are reported at
+ * once, the first of each site, and each member responds to its parent when its whole subtree has searched.
+ *
+ * <p>Earlier releases report keepers but never respond. A child that misses a deadline is therefore not awaited again until it responds, and a
+ * keeper can still be chosen after a lookup has ended without one.
  */
 final class CacheLookup {
-    /** How long the way to a keeper is remembered, and others that keep the same are not listened to. */
-    private static final Duration REMEMBERED = Duration.ofSeconds(2);
+    /** The longest delay for content that is probably in no cache: enough for the members of one site to respond. */
+    private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
+    /** The timeout for a child that has never responded, and may run an earlier release. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
+    /** The wait for a keeper in the claimant's site, once another is known: a round trip to another continent. */
+    private static final Duration NEARER_KEEPER_TIMEOUT = Duration.ofMillis(750);
 
     private static final int KEYS_MAX = 1000;
     private static final int SITES_MAX = 1024;
 
-    /** @param via the child that told of it; null for this node */
-    private record Keeper(NodeId member, @Nullable NodeId via, long heardNanos) {
-        boolean isPast(long nowNanos) {
-            return nowNanos - heardNanos >= REMEMBERED.toNanos();
+    /** The result of a lookup that this node began. One with a keeper may follow one without. */
+    record Result(String key, Optional<NodeId> keeper) {}
+
+    /** @param via the child that reported it; null for this node */
+    private record Keeper(NodeId member, @Nullable NodeId via) {}
+
+    private static final class Lookup {
+        final Optional<Long> number;
+        final @Nullable NodeId askedBy;
+        /** The deadlines of the children, and of this node, that have yet to respond. */
+        final Map<NodeId, Long> awaited = new TreeMap<>();
+
+        final Map<Site, Keeper> keepers = new TreeMap<>();
+        /** Whether a result was returned. */
+        boolean reported;
+        /** When a result without a keeper is due, even if responses are outstanding. */
+        long earlyResultNanos = TreeProtocol.NEVER;
+
+        /** The claimant's site, while this node has yet to choose a keeper. */
+        @Nullable
+        Site target;
+
+        Optional<NodeId> nearest = Optional.empty();
+        int distance = Integer.MAX_VALUE;
+        long choiceNanos = TreeProtocol.NEVER;
+
+        Lookup(Optional<Long> number, @Nullable NodeId askedBy) {
+            this.number = number;
+            this.askedBy = askedBy;
         }
     }
 
     private final Neighbourhood neighbourhood;
     private final Consumer<CoordinatorEffect> effects;
-    /** By key, the first keeper of each site. */
-    private final TreeMap<String, TreeMap<Site, Keeper>> keepers = new TreeMap<>();
+    /** The latest lookup of each key, oldest first. */
+    private final Map<String, Lookup> lookups = new LinkedHashMap<>();
+    /** The {@link #lookups} that owe a response or a result. */
+    private final Map<String, Lookup> open = new LinkedHashMap<>();
+    /** The neighbours, and this node, that have ever responded. */
+    private final Set<NodeId> responders = new TreeSet<>();
+    /** The neighbours, and this node, that have not responded since they missed a deadline. */
+    private final Set<NodeId> overdue = new TreeSet<>();
+
+    private long lastNumber;
 
     CacheLookup(Neighbourhood neighbourhood, Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.effects = effects;
     }
 
-    /** Queries all members. {@code askedBy} is the neighbour that sent the query, or null if this node assigns the download. */
-    void seek(String key, @Nullable NodeId askedBy) {
-        neighbourhood.passOn(new TransferMessage.ContentSought(key), askedBy);
+    /**
+     * Queries all members for a claimant in that site. {@link #update} returns the result.
+     *
+     * @param expectsKeeper whether the group has had the content, so that it is worth waiting for distant and busy members
+     */
+    void begin(String key, Site target, boolean expectsKeeper, long nowNanos) {
+        lastNumber++;
+        Lookup lookup = new Lookup(Optional.of(lastNumber), null);
+        lookup.target = target;
+        lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
+        query(key, lookup, nowNanos);
+    }
+
+    /** Relays a neighbour's query, and searches this node's cache. */
+    void sought(TransferMessage.ContentSought message, NodeId askedBy, long nowNanos) {
+        query(message.key(), new Lookup(message.lookup(), askedBy), nowNanos);
+    }
+
+    private void query(String key, Lookup lookup, long nowNanos) {
+        remember(key, lookup);
+        if (lookup.number.isPresent()) {
+            open.put(key, lookup);
+            Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
+                    .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
+                    .forEach(node ->
+                            lookup.awaited.put(node, nowNanos + timeoutOf(node).toNanos()));
+        }
+        neighbourhood.passOn(new TransferMessage.ContentSought(key, lookup.number), lookup.askedBy);
         effects.accept(new CoordinatorEffect.LookInStore(key));
     }
 
-    /**
-     * A member keeps the content.
-     *
-     * @param via the child that tells it; null if it is this node
-     * @return whether it is the first of its site, and this node is to decide
-     */
-    boolean found(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
-        keepers.values().forEach(bySite -> bySite.values().removeIf(keeper -> keeper.isPast(nowNanos)));
-        keepers.values().removeIf(Map::isEmpty);
-        if (keepers.size() >= KEYS_MAX) {
-            return false;
+    private Duration timeoutOf(NodeId node) {
+        return responders.contains(node) ? FetchLeases.STALL : FIRST_TIMEOUT;
+    }
+
+    private void remember(String key, Lookup lookup) {
+        forget(key);
+        lookups.put(key, lookup);
+        if (lookups.size() > KEYS_MAX) {
+            forget(lookups.keySet().iterator().next());
         }
-        TreeMap<Site, Keeper> bySite = keepers.computeIfAbsent(message.key(), absent -> new TreeMap<>());
-        Keeper keeper = new Keeper(message.member(), via, nowNanos);
-        if (bySite.size() >= SITES_MAX || bySite.putIfAbsent(message.site().orElse(Site.NONE), keeper) != null) {
+    }
+
+    private void forget(String key) {
+        lookups.remove(key);
+        open.remove(key);
+    }
+
+    /** Whether a lookup that this node began has no result yet. */
+    boolean isRunning(String key) {
+        Lookup lookup = open.get(key);
+        return lookup != null && lookup.target != null && !lookup.reported;
+    }
+
+    /** This node has searched its own cache. */
+    void searchedHere(String key) {
+        responded(neighbourhood.self, open.get(key));
+    }
+
+    /** A child's subtree has searched its caches. */
+    void searched(TransferMessage.CachesSearched message, NodeId child) {
+        Lookup lookup = open.get(message.key());
+        responded(child, lookup != null && lookup.number.equals(Optional.of(message.lookup())) ? lookup : null);
+    }
+
+    private void responded(NodeId node, @Nullable Lookup lookup) {
+        responders.add(node);
+        overdue.remove(node);
+        if (lookup != null) {
+            lookup.awaited.remove(node);
+        }
+    }
+
+    void neighbourLost(NodeId peer) {
+        responders.remove(peer);
+        overdue.remove(peer);
+        open.values().forEach(lookup -> lookup.awaited.remove(peer));
+    }
+
+    /**
+     * Records a keeper.
+     *
+     * @param via the child that reports it; null if it is this node
+     * @param site the keeper's site in the root's roster
+     * @return whether it is the first of its site
+     */
+    boolean found(TransferMessage.ContentKept message, @Nullable NodeId via, Site site, long nowNanos) {
+        Lookup lookup = lookups.get(message.key());
+        if (lookup == null) {
+            // The child received the query from its previous parent.
+            lookup = new Lookup(Optional.empty(), null);
+            remember(message.key(), lookup);
+        }
+        Keeper keeper = new Keeper(message.member(), via);
+        if (lookup.keepers.size() >= SITES_MAX
+                || lookup.keepers.putIfAbsent(message.site().orElse(Site.NONE), keeper) != null) {
             return false;
         }
         neighbourhood.tellParent(message);
-        return !neighbourhood.hasParent();
+        Site target = lookup.target;
+        if (target != null && target.distanceTo(site) < lookup.distance) {
+            lookup.nearest = Optional.of(message.member());
+            lookup.earlyResultNanos = TreeProtocol.NEVER;
+            lookup.distance = target.distanceTo(site);
+            long waitNanos = lookup.distance == 0 ? 0 : NEARER_KEEPER_TIMEOUT.toNanos();
+            lookup.choiceNanos = Math.min(lookup.choiceNanos, nowNanos + waitNanos);
+            open.put(message.key(), lookup);
+        }
+        return true;
     }
 
-    /** Whether this node has told that it keeps the content. */
+    /** Sends the responses that are due, and returns the results that are. */
+    List<Result> update(long nowNanos) {
+        if (open.isEmpty()) {
+            return List.of();
+        }
+        List<Result> results = new ArrayList<>();
+        new LinkedHashMap<>(open).forEach((key, lookup) -> {
+            lookup.awaited.forEach((node, deadlineNanos) -> {
+                if (nowNanos >= deadlineNanos) {
+                    overdue.add(node);
+                }
+            });
+            lookup.awaited.values().removeIf(deadlineNanos -> nowNanos >= deadlineNanos);
+            if (nowNanos >= dueNanos(lookup)) {
+                end(key, lookup, results);
+            } else if (nowNanos >= lookup.earlyResultNanos) {
+                report(key, lookup, results);
+            }
+        });
+        return results;
+    }
+
+    private void end(String key, Lookup lookup, List<Result> results) {
+        open.remove(key);
+        NodeId askedBy = lookup.askedBy;
+        if (askedBy == null) {
+            report(key, lookup, results);
+        } else if (neighbourhood.role(askedBy) != null) {
+            neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number.orElseThrow()));
+        }
+        }
+
+    private static void report(String key, Lookup lookup, List<Result> results) {
+        if (!lookup.reported || lookup.nearest.isPresent()) {
+            results.add(new Result(key, lookup.nearest));
+        }
+        lookup.reported = true;
+        lookup.earlyResultNanos = TreeProtocol.NEVER;
+        if (lookup.nearest.isPresent()) {
+            lookup.target = null;
+        }
+    }
+
+    private long dueNanos(Lookup lookup) {
+        boolean mayFindNearer = lookup.nearest.isPresent() && (lookup.reported || !overdue.isEmpty());
+        return lookup.awaited.isEmpty() && !mayFindNearer
+                ? Long.MIN_VALUE
+                : lookup.awaited.values().stream().reduce(lookup.choiceNanos, Math::min);
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = TreeProtocol.NEVER;
+        for (Lookup lookup : open.values()) {
+            next = Math.min(next, Math.min(dueNanos(lookup), lookup.earlyResultNanos));
+        }
+        return Math.max(nowNanos, next);
+    }
+
+    /** Whether this node has reported itself as a keeper. */
     boolean isKeptHere(String key) {
         return keepersOf(key).anyMatch(keeper -> keeper.via() == null);
     }
@@ -81,6 +270,6 @@ final class CacheLookup {
     }
 
     private Stream<Keeper> keepersOf(String key) {
-        return Optional.ofNullable(keepers.get(key)).stream().flatMap(bySite -> bySite.values().stream());
+        return Stream.ofNullable(lookups.get(key)).flatMap(lookup -> lookup.keepers.values().stream());
     }
 }

@@ -178,7 +178,7 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /** Another member begins to fetch the content: if this node keeps it, {@link TransferCoordinator#keeps} tells so. */
+    /** Searches this node's cache for the group, and responds with {@link TransferCoordinator#lookedUp}. */
     record LookInStore(String key) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {

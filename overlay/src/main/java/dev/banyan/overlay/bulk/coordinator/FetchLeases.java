@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the one member that downloads content for the group. A member that needs content and knows no progressing download sends a
- * claim up the tree. The root grants a lease to one claimant, which announces the content; the others receive it from the group. Each member
+ * claim up the tree. The root grants a lease to a member that has it cached ({@link CacheLookup}), or else to one claimant. That member
+ * announces the content; the others receive it from the group. Each member
  * forwards only the first claim for a key, so that the root is not flooded.
  *
  * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets it and resumes from its own
@@ -49,6 +50,9 @@ final class FetchLeases {
     /** Most keys for which claims are passed on, and most fetches that are remembered. */
     private static final int KEYS_MAX = 1000;
 
+    /** Most consecutive leases for keepers, so that one whose offers always fail cannot keep claimants from the origin. */
+    static final int KEEPER_LEASES_MAX = 4;
+
     private static final long NEVER_YET = Long.MIN_VALUE / 2;
 
     /** What clients of this node wait for. */
@@ -75,9 +79,20 @@ final class FetchLeases {
      * @param via the child that has told the claim; null for one of this node
      * @param sinceNanos when the member first claimed what it still claims
      */
-    private record Claim(NodeId member, @Nullable NodeId via, long sinceNanos, long heardNanos) {}
+    private record Claim(TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long heardNanos) {
+        NodeId member() {
+            return message.member();
+        }
+    }
 
-    private record Fetch(NodeId member, long grant, boolean whole, long heardNanos) {}
+    /** @param keeperLeases how many consecutive leases, up to this one, went to keepers instead of claimants */
+    private record Fetch(NodeId member, long grant, boolean whole, int keeperLeases, long heardNanos) {
+        boolean haveKeepersFailed() {
+            return keeperLeases >= (whole ? KEEPER_LEASES_MAX : 1);
+        }
+    }
+
+    final CacheLookup cacheLookup;
 
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
@@ -85,8 +100,6 @@ final class FetchLeases {
     private final Planning planning;
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
-    private final CacheLookup cacheLookup;
-    private final KeeperChoice keeperChoice = new KeeperChoice();
     /** How long a member without a parent waits for a way back, if most of the group is not below it. */
     private final long cutOffNanos;
 
@@ -142,8 +155,17 @@ final class FetchLeases {
     /** This node has fetched all of it, and gives it to the group from now on. */
     void fetched(String key, long nowNanos) {
         Want want = wants.remove(key);
-        if (want != null && want.grant > 0) {
-            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, true), nowNanos);
+        TransferRecord offer = transfers.fetched(key);
+        long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? grantOf(offer) : 0);
+        if (grant > 0) {
+            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
+        }
+    }
+
+    /** Returns a keeper's lease. To the root, a complete fetch without an offer is withdrawn, so it need not wait for {@link #STALL}. */
+    void declined(String key, long grant, long nowNanos) {
+        if (!wants.containsKey(key)) {
+            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
         }
     }
 
@@ -161,7 +183,7 @@ final class FetchLeases {
         } else if (topSinceNanos == TreeProtocol.NEVER) {
             topSinceNanos = nowNanos;
         }
-        keeperChoice.decide(nowNanos, (key, keeper) -> grantToKeeper(key, keeper, nowNanos));
+        cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
         if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
@@ -219,7 +241,7 @@ final class FetchLeases {
 
     /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
-        long next = keeperChoice.nextWakeNanos();
+        long next = cacheLookup.nextWakeNanos(nowNanos);
         for (Map.Entry<String, Want> entry : wants.entrySet()) {
             Want want = entry.getValue();
             boolean stalled = isStalled(want, nowNanos);
@@ -252,7 +274,7 @@ final class FetchLeases {
             return;
         }
         long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
-        leases.put(claim.key(), new Claim(claim.member(), via, since, nowNanos));
+        leases.put(claim.key(), new Claim(claim, via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.tellParent(claim);
         } else if (mayDecide(nowNanos - topSinceNanos)) {
@@ -284,53 +306,73 @@ final class FetchLeases {
     private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
         String key = claim.key();
         Fetch fetch = fetches.get(key);
-        if (fetch != null && fetch.member().equals(claim.member()) && fetch.grant() > claim.stalledGrant()) {
-            // It has not heard of its grant.
-            tellGranted(key, fetch, nowNanos);
+        if (cacheLookup.isRunning(key)) {
             return;
         }
+        if (fetch != null
+                && !fetch.whole()
+                && fetch.member().equals(claim.member())
+                && fetch.grant() > claim.stalledGrant()) {
+            // It has not heard of its grant.
+            grant(key, fetch.member(), fetch.grant(), 0, nowNanos);
+            return;
+        }
+        if (isSupplied(claim, claimedNanos, nowNanos)) {
+            return;
+        }
+        TransferRecord offer = transfers.fetched(key);
+        boolean hasSource = offer != null && !roster.isStruck(offer.header.source());
+        if (hasSource || claim.preloads()) {
+            grant(key, claim.member(), nextGrant(claim), 0, nowNanos);
+            return;
+        }
+        if (fetch != null && fetch.haveKeepersFailed()) {
+            grant(key, claim.member(), nextGrant(claim), 0, nowNanos);
+        }
+        roster.holders.forget(key);
+        cacheLookup.begin(key, roster.siteOf(claim.member()), transfers.mayHaveBeenOffered(key), nowNanos);
+    }
+
+    /** Whether the claimant can expect the content without a new lease. */
+    private boolean isSupplied(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+        String key = claim.key();
+        Fetch fetch = fetches.get(key);
         boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
         boolean goesOn =
                 fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
-        if (goesOn || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos))) {
+        return goesOn || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
+    }
+
+    private long nextGrant(TransferMessage.ClaimFetch claim) {
+        return Math.max(claim.stalledGrant(), lastGrant(claim.key())) + 1;
+    }
+
+    private void lookupEnded(CacheLookup.Result result, long nowNanos) {
+        if (neighbourhood.hasParent()) {
             return;
         }
-        long last = Math.max(claim.stalledGrant(), fetch == null ? 0 : fetch.grant());
-        TransferRecord offer = transfers.fetched(key);
-        last = Math.max(last, offer == null ? 0 : grantOf(offer));
-        tellGranted(key, new Fetch(claim.member(), last + 1, false, nowNanos), nowNanos);
-        if (offer == null && !claim.preloads()) {
-            keeperChoice.forget(key);
-            roster.holders.forget(key);
-            cacheLookup.seek(key, null);
+        String key = result.key();
+        Claim claim = leases.get(key);
+        Fetch fetch = fetches.get(key);
+        Optional<NodeId> keeper = result.keeper();
+        int keeperLeases = keeper.isEmpty() ? 0 : 1 + (fetch == null ? 0 : fetch.keeperLeases());
+        if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+            grant(key, keeper.orElse(claim.member()), nextGrant(claim.message()), keeperLeases, nowNanos);
+        } else if (keeper.isPresent()
+                && fetch != null
+                && !fetch.whole()
+                && !fetch.member().equals(keeper.get())) {
+            // The download has begun. Recipients keep the bytes that it has brought.
+            grant(key, keeper.get(), fetch.grant() + 1, keeperLeases, nowNanos);
         }
     }
 
-    /** Somebody begins to fetch content that this node may keep. */
-    void sought(TransferMessage.ContentSought message, NodeId askedBy) {
-        cacheLookup.seek(message.key(), askedBy);
-    }
-
-    /** A member has cached content that another one is downloading. {@code via} is the reporting child, or null for this node. */
+    /** A member has the requested content in its cache. {@code via} is the reporting child, or null for this node. */
     void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
-        Fetch fetch = fetches.get(message.key());
-        boolean decides = cacheLookup.found(message, via, nowNanos);
-        if (decides && fetch != null) {
-            Site site = roster.siteOf(message.member());
+        Site site = roster.siteOf(message.member());
+        if (cacheLookup.found(message, via, site, nowNanos) && !neighbourhood.hasParent()) {
             roster.holders.add(message.key(), site, message.member());
             Optional.ofNullable(transfers.fetched(message.key())).ifPresent(offer -> offer.schedule.rosterChanged());
-            keeperChoice.offer(
-                    message.key(),
-                    message.member(),
-                    roster.siteOf(fetch.member()).distanceTo(site),
-                    nowNanos);
-        }
-    }
-
-    private void grantToKeeper(String key, NodeId keeper, long nowNanos) {
-        Fetch fetch = fetches.get(key);
-        if (fetch != null && !fetch.whole() && !fetch.member().equals(keeper)) {
-            tellGranted(key, new Fetch(keeper, fetch.grant() + 1, false, nowNanos), nowNanos);
         }
     }
 
@@ -347,9 +389,9 @@ final class FetchLeases {
         return !brokeOff && !roster.isStruck(offer.header.source());
     }
 
-    private void tellGranted(String key, Fetch fetch, long nowNanos) {
-        fetches.put(key, new Fetch(fetch.member(), fetch.grant(), false, nowNanos));
-        granted(new TransferMessage.FetchGranted(key, fetch.member(), fetch.grant()), nowNanos);
+    private void grant(String key, NodeId member, long grant, int keeperLeases, long nowNanos) {
+        fetches.put(key, new Fetch(member, grant, false, keeperLeases, nowNanos));
+        granted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
 
     /** A grant is on its way to the member that claimed. */
@@ -379,7 +421,10 @@ final class FetchLeases {
         Fetch known = fetches.get(message.key());
         boolean isNewest = known == null || message.grant() >= known.grant();
         if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
-            fetches.put(message.key(), new Fetch(message.member(), message.grant(), message.whole(), nowNanos));
+            int keeperLeases = known == null ? 0 : known.keeperLeases();
+            fetches.put(
+                    message.key(),
+                    new Fetch(message.member(), message.grant(), message.whole(), keeperLeases, nowNanos));
         }
         neighbourhood.tellParent(message);
     }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ final class KnownTransfers {
 
     private static final int MEMBERS_PER_PAUSE = 200;
 
+    /** The size of {@link #offeredKeys}: 128 KiB, with 10 % false positives after 100,000 keys. */
+    private static final int OFFERED_KEYS_BITS = 1 << 20;
+
     /**
      * A limit on concurrent transfers. Downloads have their own, so that they cannot crowd out sends.
      *
@@ -42,6 +46,9 @@ final class KnownTransfers {
     private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
     private final LinkedHashMap<TransferId, Past> ended = new LinkedHashMap<>();
     private final TreeSet<TransferId> changed = new TreeSet<>();
+
+    /** A Bloom filter, with one hash function, of the keys of all downloads that were ever announced here. */
+    private final BitSet offeredKeys = new BitSet();
 
     /** A transfer that is over. */
     private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome) {}
@@ -112,6 +119,15 @@ final class KnownTransfers {
         return dirty(newest);
     }
 
+    /** False only if the content has not been announced since this node joined the group. */
+    boolean mayHaveBeenOffered(String key) {
+        return offeredKeys.get(bitOf(key));
+    }
+
+    private static int bitOf(String key) {
+        return Math.floorMod(key.hashCode(), OFFERED_KEYS_BITS);
+    }
+
     List<Quota> quotas() {
         return List.of(sends, DOWNLOADS);
     }
@@ -149,6 +165,7 @@ final class KnownTransfers {
         active.put(id, transfer);
         header.kind().cacheKey().ifPresent(key -> {
             downloads.put(id, transfer);
+            offeredKeys.set(bitOf(key));
             byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(transfer);
         });
         return transfer;

@@ -252,7 +252,12 @@ final class NeighbourMessages {
 
         @Override
         public void contentSought(TransferMessage.ContentSought message) {
-            leases.sought(message, from);
+            leases.cacheLookup.sought(message, from, nowNanos);
+        }
+
+        @Override
+        public void cachesSearched(TransferMessage.CachesSearched message) {
+            leases.cacheLookup.searched(message, from);
         }
 
         @Override

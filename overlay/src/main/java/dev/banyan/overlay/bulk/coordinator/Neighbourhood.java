@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** This node and its neighbours in the group's tree, and what goes to them. */
@@ -41,6 +42,10 @@ final class Neighbourhood {
 
     Set<NodeId> peers() {
         return Collections.unmodifiableSet(roles.keySet());
+    }
+
+    Stream<NodeId> children() {
+        return roles.keySet().stream().filter(peer -> roles.get(peer) == LinkRole.CHILD);
     }
 
     void tell(NodeId peer, TransferMessage message) {

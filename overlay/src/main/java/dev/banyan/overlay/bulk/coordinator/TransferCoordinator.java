@@ -111,6 +111,7 @@ public final class TransferCoordinator {
         if (!neighbourhood.remove(peer)) {
             return;
         }
+        leases.cacheLookup.neighbourLost(peer);
         for (TransferRecord transfer : transfers.all()) {
             if (transfer.lose(peer)) {
                 effects.add(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
@@ -274,13 +275,19 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** This node keeps the content that another member begins to fetch; what {@link CoordinatorEffect.LookInStore} asks. */
-    public List<CoordinatorEffect> keeps(long nowNanos, String key) {
-        leases.kept(
-                new TransferMessage.ContentKept(
-                        key, neighbourhood.self, Optional.of(neighbourhood.site).filter(site -> !site.isNone())),
-                null,
-                nowNanos);
+    /** The response to {@link CoordinatorEffect.LookInStore}: whether this node can serve the content from its cache. */
+    public List<CoordinatorEffect> lookedUp(long nowNanos, String key, boolean found) {
+        if (found) {
+            Optional<Site> site = Optional.of(neighbourhood.site).filter(own -> !own.isNone());
+            leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self, site), null, nowNanos);
+        }
+        leases.cacheLookup.searchedHere(key);
+        return update(nowNanos);
+    }
+
+    /** This node has a lease to serve content from its cache, but the entry is missing or damaged. */
+    public List<CoordinatorEffect> declined(long nowNanos, String key, long grant) {
+        leases.declined(key, grant, nowNanos);
         return update(nowNanos);
     }
 

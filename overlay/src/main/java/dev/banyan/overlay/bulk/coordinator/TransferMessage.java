@@ -285,8 +285,12 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** Somebody begins to fetch the content: goes to all, and who keeps it says so. */
-    record ContentSought(String key) implements TransferMessage {
+    /**
+     * Queries the caches of all members. Those that have the content send {@link ContentKept}.
+     *
+     * @param lookup the number for the response, {@link CachesSearched}; absent from earlier releases, which expect none
+     */
+    record ContentSought(String key, Optional<Long> lookup) implements TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.contentSought(this);
@@ -307,6 +311,14 @@ public sealed interface TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.contentKept(this);
+        }
+    }
+
+    /** The sender's subtree has searched its caches, and has sent its {@link ContentKept} messages: goes to the parent. */
+    record CachesSearched(String key, long lookup) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.cachesSearched(this);
         }
     }
 
@@ -349,5 +361,7 @@ public sealed interface TransferMessage {
         void contentSought(ContentSought message);
 
         void contentKept(ContentKept message);
+
+        void cachesSearched(CachesSearched message);
     }
 }

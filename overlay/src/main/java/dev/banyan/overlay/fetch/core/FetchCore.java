@@ -57,6 +57,8 @@ public final class FetchCore {
         boolean complete;
         /** Whether it has also been renamed into the cache. */
         boolean cached;
+        /** Whether the group's lookup waits for that rename. */
+        boolean sought;
         /** When and why it fails unless a transfer starts; only without {@link #origin}. */
         @Nullable
         Deadline deadline;
@@ -161,13 +163,29 @@ public final class FetchCore {
 
     // ---- the cache
 
-    /** Another member is about to download content that is in this node's cache. */
-    public List<FetchEffect> foundInCache(String key) {
+    /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after that. */
+    public List<FetchEffect> lookedUp(String key, boolean found) {
         Entry entry = entries.get(key);
-        if (entry == null || (entry.complete && entry.transfer == null)) {
-            tell((directory, now) -> directory.keeps(now, key));
+        if (entry == null || !entry.complete || entry.bytes == 0) {
+            // An empty entry may record a failed download, which only the shell can tell.
+            respond(key, found && (entry == null || entry.complete));
+        } else if (found || entry.cached) {
+            respond(key, true);
+        } else {
+            entry.sought = true;
         }
         return effects.take();
+    }
+
+    private void respondIfSought(String key, Entry entry, boolean found) {
+        if (entry.sought) {
+            entry.sought = false;
+            respond(key, found);
+        }
+    }
+
+    private void respond(String key, boolean found) {
+        tell((directory, now) -> directory.lookedUp(now, key, found));
     }
 
     /** Complete content was evicted, so members must not take it from here. */
@@ -321,6 +339,7 @@ public final class FetchCore {
             entry.complete = true;
             entry.cached = true;
             tell((directory, now) -> isOwn ? directory.fetched(now, key) : directory.unwant(now, key));
+            respondIfSought(key, entry, true);
         } else if (entry != null && state instanceof MemberState.Failed failed) {
             fail(key, failed.reason(), Fallback.BYPASS);
         }
@@ -367,6 +386,7 @@ public final class FetchCore {
     /** Until complete content is renamed, a client misses it in the cache; without the entry it would start another download. */
     private void forgetIfSettled(String key, Entry entry) {
         if (entry.cached || entry.writers.isEmpty()) {
+            respondIfSought(key, entry, true);
             forget(key);
         }
     }
@@ -387,6 +407,7 @@ public final class FetchCore {
         Entry entry = entries.remove(key);
         if (entry != null) {
             stopDownload(key, entry);
+            respondIfSought(key, entry, false);
             effects.add(new FetchEffect.Forget(key));
         }
     }

@@ -67,7 +67,7 @@ public abstract class OneDirectory {
                 LEAVE_TIMEOUT);
     }
 
-    private OneDirectory told(List<CoordinatorEffect> effects) {
+    OneDirectory told(List<CoordinatorEffect> effects) {
         last.clear();
         last.addAll(effects);
         effects(CoordinatorEffect.MakePlan.class).forEach(effect -> {

@@ -3,14 +3,19 @@ package dev.banyan.overlay.fetch.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.NeighboursOnly;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.coordinator.TransferEndCause;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +126,20 @@ class FetchCoreTest {
         assertThat(core.granted(KEY, 1)).containsExactly(new FetchEffect.ServeCached(KEY, 1));
         assertThat(core.tick(SECOND)).isEmpty();
         assertThat(fallback(core.tick(2 * SECOND))).contains(Fallback.NONE);
+    }
+
+    @Test
+    void aLookupWaitsForCompleteContentToEnterTheCache() {
+        TransferHeader header = receiving();
+        core.completed(KEY);
+        assertThat(core.lookedUp(KEY, false)).isEmpty();
+
+        TransferCoordinator coordinator =
+                new TransferCoordinator(Fixtures.member(SELF), Fixtures.directorySettings(), new NeighboursOnly());
+        coordinator.neighbourUp(0, OTHER, LinkRole.PARENT);
+        assertThat(core.stateChanged(header, new MemberState.Verified()))
+                .flatMap(effect -> ((FetchEffect.TellDirectory) effect).call().on(coordinator, 0))
+                .containsExactly(new CoordinatorEffect.SendMessage(OTHER, new TransferMessage.ContentKept(KEY, SELF)));
     }
 
     @Test

@@ -1,0 +1,150 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.CachesSearched;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.ClaimFetch;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.ContentKept;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.ContentSought;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.FetchGranted;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage.FetchProgressed;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FetchLeasesTest extends OneDirectory {
+    private static final String KEY = "sha256:content";
+
+    private void becomeRoot() {
+        neighbourUp(CHILD, LinkRole.CHILD).neighbourUp(X, LinkRole.CHILD);
+        group(SELF, CHILD, X).membersAttached(members(CHILD, X)).after(10_000);
+    }
+
+    private void claim(String key) {
+        from(CHILD, new ClaimFetch(key, CHILD, 0, false));
+    }
+
+    /** CHILD claims the key, and all members except X respond that they lack it. Returns X's response. */
+    private CachesSearched lookUp(String key) {
+        claim(key);
+        assertThat(grantees()).isEmpty();
+        CachesSearched response = new CachesSearched(
+                key, sentTo(X, ContentSought.class).get(0).lookup().orElseThrow());
+        told(directory.lookedUp(nowNanos, key, false)).from(CHILD, response);
+        return response;
+    }
+
+    private List<NodeId> grantees() {
+        return Stream.of(CHILD, X)
+                .filter(node -> !sentTo(node, FetchGranted.class).isEmpty())
+                .toList();
+    }
+
+    @Test
+    void theClaimantDownloadsAsSoonAsAllCachesLackTheContent() {
+        becomeRoot();
+        CachesSearched response = lookUp(KEY);
+        assertThat(grantees()).isEmpty();
+        from(X, new CachesSearched(KEY, response.lookup() - 1));
+        assertThat(grantees()).isEmpty();
+        from(X, response);
+        assertThat(grantees()).containsExactly(CHILD);
+    }
+
+    @Test
+    void aMemberThatEvictedItsOwnDownloadGetsItFromAnotherCache() {
+        becomeRoot();
+        from(X, lookUp(KEY)).from(CHILD, new FetchProgressed(KEY, CHILD, 1, true));
+        lookUp(KEY);
+        from(X, new ContentKept(KEY, X));
+        assertThat(grantees()).containsExactly(X);
+    }
+
+    @Test
+    void aKeeperIsFoundAgainAtOnceButNotForever() {
+        becomeRoot();
+        for (int grant = 1; grant <= FetchLeases.KEEPER_LEASES_MAX; grant++) {
+            lookUp(KEY);
+            from(X, new ContentKept(KEY, X));
+            assertThat(grantees()).containsExactly(X);
+            from(X, new FetchProgressed(KEY, X, grant, true));
+        }
+        claim(KEY);
+        assertThat(grantees()).containsExactly(CHILD);
+    }
+
+    @Test
+    void theClaimantDownloadsIfTheKeeperNeverOffersTheContent() {
+        becomeRoot();
+        lookUp(KEY);
+        from(X, new ContentKept(KEY, X)).after(FetchLeases.STALL.toMillis());
+        claim(KEY);
+        assertThat(grantees()).containsExactly(CHILD);
+    }
+
+    @Test
+    void aChildOfAnEarlierReleaseDelaysOnlyTheFirstLookupAndCanStillTakeOver() {
+        becomeRoot();
+        lookUp("first");
+        after(99);
+        assertThat(grantees()).isEmpty();
+        after(1);
+        assertThat(grantees()).containsExactly(CHILD);
+        after(1900);
+        lookUp(KEY);
+        assertThat(grantees()).containsExactly(CHILD);
+        from(X, new ContentKept(KEY, X));
+        assertThat(sentTo(X)).containsExactly(new FetchGranted(KEY, X, 2));
+    }
+
+    @Test
+    void aBusyKeeperIsAwaitedIfTheGroupHasHadTheContent() {
+        becomeRoot();
+        from(X, lookUp("first"));
+        send(OWN.as("content", new TransferKind.Fetched(new OriginFetch(KEY, 1))))
+                .end(OWN.id(), "evicted");
+        lookUp(KEY);
+        for (int i = 0; i < 20; i++) {
+            assertThat(after(250).sentTo(CHILD)).isEmpty();
+            claim(KEY);
+            assertThat(grantees()).isEmpty();
+        }
+        from(X, new ContentKept(KEY, X));
+        assertThat(grantees()).containsExactly(X);
+    }
+
+    @Test
+    void aLostChildIsNotAwaited() {
+        becomeRoot();
+        lookUp(KEY);
+        neighbourDown(X);
+        assertThat(grantees()).containsExactly(CHILD);
+    }
+
+    @Test
+    void aRelayRespondsAfterItsSubtree() {
+        neighbours().from(PARENT, new ContentSought(KEY, Optional.of(7L)));
+        assertThat(told(directory.lookedUp(nowNanos, KEY, false)).sentTo(PARENT))
+                .isEmpty();
+        assertThat(from(CHILD, new CachesSearched(KEY, 7)).sentTo(PARENT)).containsExactly(new CachesSearched(KEY, 7));
+    }
+
+    @Test
+    void aParentOfAnEarlierReleaseGetsOnlyMessagesThatItKnows() {
+        neighbourUp(PARENT, LinkRole.PARENT).from(PARENT, new ContentSought(KEY, Optional.empty()));
+        assertThat(told(directory.lookedUp(nowNanos, KEY, true)).sentTo(PARENT))
+                .containsExactly(new ContentKept(KEY, SELF));
+    }
+
+    @Test
+    void aKeeperReportsItsOfferAsCompleteSoThatItDoesNotCountAsStalled() {
+        neighbours().send(OWN.as("content", new TransferKind.Fetched(new OriginFetch(KEY, 3))));
+        assertThat(told(directory.fetched(nowNanos, KEY)).sentTo(PARENT))
+                .contains(new FetchProgressed(KEY, SELF, 3, true));
+    }
+}
