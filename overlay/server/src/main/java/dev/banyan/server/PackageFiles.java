@@ -2,6 +2,7 @@ package dev.banyan.server;
 
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.help.CompletionScript;
 import dev.banyan.server.cli.help.ManualPage;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -21,7 +22,6 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 
 /**
@@ -49,7 +49,7 @@ public final class PackageFiles {
         // The script is sourced, not executed.
         Files.writeString(
                 directory.resolve("banyan"),
-                AutoComplete.bash("banyan", commandLine).replaceFirst("^#!.*\n", ""));
+                CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
         compress(directory.resolve("banyan.1.gz"), ManualPage.of(commandLine, BuildVersion.get()));
         compress(directory.resolve("changelog.gz"), changelog(Instant.parse(args[1]), args[2]));
         Files.writeString(directory.resolve("build"), buildName(System.getProperty("java.class.path")) + "\n");

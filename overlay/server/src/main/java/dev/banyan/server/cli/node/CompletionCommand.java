@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.server.cli.Console;
-import picocli.AutoComplete;
+import dev.banyan.server.cli.help.CompletionScript;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -33,7 +33,6 @@ public final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        CommandSpec root = spec.root();
-        console.print(AutoComplete.bash(root.name(), root.commandLine()).stripTrailing());
+        console.print(CompletionScript.of(spec.root().commandLine()).stripTrailing());
     }
 }
