@@ -187,7 +187,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private static final int PORT_MAX = 65_535;
 
-    private static final int STOPPED_MAX = 100;
     private static final String NAME_ROLE = "name:";
     private static final String PROTOCOL_ROLE = "protocol:";
 
@@ -214,8 +213,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Members whose changes the core has not been told yet. */
     private final Set<UniqueAddress> gathered = new HashSet<>();
 
-    /** Nodes that stopped while this one was no member and have not answered since. */
-    private final Set<String> stopped = new HashSet<>();
+    private final StoppedPeers stoppedPeers;
 
     private int earlyTicks = EARLY_TICKS;
     private boolean joinRequested;
@@ -223,6 +221,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
         super(context);
         this.wiring = wiring;
+        this.stoppedPeers = new StoppedPeers(wiring.core()::isMember);
         this.cluster = Cluster.get(context.getSystem());
         this.leaves = new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
         context.setLoggerName(Membership.class);
@@ -334,9 +333,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> onStopped(Stopped event) {
         leaves.peerStopped();
-        if (!wiring.core().isMember() && stopped.size() < STOPPED_MAX) {
-            stopped.add(ClusterMembers.hostPort(event.address()));
-        }
+        stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
         return this;
     }
 
@@ -353,7 +350,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> met(String address, Optional<Greeting> greeting) {
-        stopped.remove(address);
+        stoppedPeers.responded(address);
         WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
         CoreNodes coreNodes = wiring.coreNodes();
         if (WireVersions.OWN.meets(versions)) {
@@ -561,8 +558,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
             for (String address : addresses) {
                 String path = uriOf(address) + "/user/" + ACTOR_NAME;
-                if (stopped.contains(address) && !wiring.core().isMember()) {
-                    // Pekko drops all other messages to this address, even after a new node has started there.
+                if (stoppedPeers.needsActorSelection(address)) {
                     getContext()
                             .getSystem()
                             .classicSystem()

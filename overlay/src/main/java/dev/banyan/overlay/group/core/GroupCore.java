@@ -101,10 +101,7 @@ public final class GroupCore {
     private final TransferEffects transferEffects;
     /** What one part has to say to another: told when the part at hand has come to its end. */
     private final ArrayDeque<Runnable> later = new ArrayDeque<>();
-    /** Whom the input at hand brought to this root, and whom it then took away. */
-    private final List<RosterMember> attached = new ArrayList<>();
-
-    private final List<TreeEvent.MemberDetached> detached = new ArrayList<>();
+    private final RosterBatch rosterBatch = new RosterBatch(this::membersAttached, this::membersDetached);
 
     private @Nullable LiveFeed streams;
     private @Nullable StateCore state;
@@ -629,25 +626,22 @@ public final class GroupCore {
             effects.get(i).accept(treeEffects);
         }
         pacing.treeIs(attachment.isIdle());
-        tellOfMembers();
+        rosterBatch.flush();
     }
 
     /** Something has changed in the tree. */
     void happened(TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
-            tellOfMembers();
+            rosterBatch.flush();
             rootChanged(changed.root().equals(self));
         } else if (event instanceof TreeEvent.ParentChanged) {
             contacts.parentChanged(nowNanos);
         } else if (event instanceof TreeEvent.SiteChanged changed) {
             siteChanged(changed.site());
         } else if (root && event instanceof TreeEvent.MemberAttached came) {
-            if (!detached.isEmpty()) {
-                tellOfMembers();
-            }
-            attached.add(new RosterMember(came.member(), Optional.of(came.parent())));
+            rosterBatch.attached(new RosterMember(came.member(), Optional.of(came.parent())));
         } else if (root && event instanceof TreeEvent.MemberDetached went) {
-            detached.add(went);
+            rosterBatch.detached(went);
         }
         actions.changed(event);
     }
@@ -660,19 +654,15 @@ public final class GroupCore {
         }
     }
 
-    /** At the root: thousands may come or go with one input, and transfers need to look at themselves only once. */
-    private void tellOfMembers() {
-        if (!attached.isEmpty()) {
-            carryOut(directory.membersAttached(nowNanos, List.copyOf(attached)));
-            tellState(core -> core.joined(
-                    nowNanos, attached.stream().map(RosterMember::id).toList()));
-            attached.clear();
-        }
-        if (!detached.isEmpty()) {
-            carryOut(directory.membersDetached(nowNanos, List.copyOf(detached)));
-            tellState(core -> detached.forEach(gone -> core.went(nowNanos, gone.member())));
-            detached.clear();
-        }
+    private void membersAttached(List<RosterMember> attached) {
+        carryOut(directory.membersAttached(nowNanos, attached));
+        tellState(core ->
+                core.joined(nowNanos, attached.stream().map(RosterMember::id).toList()));
+    }
+
+    private void membersDetached(List<TreeEvent.MemberDetached> detached) {
+        carryOut(directory.membersDetached(nowNanos, detached));
+        tellState(core -> detached.forEach(gone -> core.went(nowNanos, gone.member())));
     }
 
     /** This node is about to leave: its transfers come to their end first. */
