@@ -12,7 +12,7 @@ final class TransferMeter {
     private static final double RATE_SPAN_SECONDS = 1.0;
 
     private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
-    private final Map<NodeId, TransferSnapshot.Received> receivedPerPeer = new TreeMap<>();
+    private final Map<NodeId, Inflow> inflows = new TreeMap<>();
     private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
     private long verifiedBytes;
@@ -55,8 +55,9 @@ final class TransferMeter {
     }
 
     void received(BulkLinkPort port, int bytes) {
-        receivedPerPeer.merge(
-                port.peer(), new TransferSnapshot.Received(bytes, port.isRemote()), TransferSnapshot.Received::plus);
+        Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
+        inflow.bytes += bytes;
+        inflow.crossSite |= port.isRemote();
         crossSiteReceivedBytes += port.isRemote() ? bytes : 0;
     }
 
@@ -72,6 +73,9 @@ final class TransferMeter {
             TransferStats stats,
             int links,
             long hotBytes) {
+        Map<NodeId, TransferSnapshot.Received> receivedPerPeer = new TreeMap<>();
+        inflows.forEach((peer, inflow) ->
+                receivedPerPeer.put(peer, new TransferSnapshot.Received(inflow.bytes, inflow.crossSite)));
         return new TransferSnapshot(
                 state,
                 fileBytes,
@@ -91,6 +95,12 @@ final class TransferMeter {
                 receivedPerPeer,
                 crossSiteSentBytes,
                 crossSiteReceivedBytes);
+    }
+
+    /** The bytes from one peer. Mutable, so that counting a chunk allocates nothing. */
+    private static final class Inflow {
+        long bytes;
+        boolean crossSite;
     }
 
     /** Exponentially weighted rate of a counter that is looked at from time to time. */

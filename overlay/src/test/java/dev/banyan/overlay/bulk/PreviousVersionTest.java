@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +47,7 @@ class PreviousVersionTest extends TransferNodes {
 
     private void receivesWithAtMost(TransferNode member, int chunks) throws IOException {
         await(member.id.toString()).until(member::isVerified);
-        assertThat(Files.mismatch(original, member.file())).isEqualTo(-1);
+        assertSameContent(member.file(), original);
         assertThat(member.snapshot().stats().receivedBytes()).isLessThanOrEqualTo((long) chunks * CHUNK_BYTES);
         try (Stream<Path> files = Files.list(member.directory)) {
             assertThat(files).containsExactly(member.file());

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +83,7 @@ class StandingCopyTest extends TransferNodes {
         TransferNode child = node("child");
         child.receive(header, member);
         awaitVerified(child);
-        assertThat(Files.mismatch(original, child.file())).isEqualTo(-1);
+        assertSameContent(child.file(), original);
         assertThat(source.snapshot().sentBytes()).isZero();
     }
 
@@ -93,7 +94,7 @@ class StandingCopyTest extends TransferNodes {
         member.receive(source.send(original, CHUNK_BYTES), source);
         awaitVerified(member);
 
-        assertThat(Files.mismatch(original, member.file())).isEqualTo(-1);
+        assertSameContent(member.file(), original);
         assertThat(Files.getLastModifiedTime(member.file())).isEqualTo(Files.getLastModifiedTime(original));
         assertThat(names(member.directory)).containsExactly("file");
         assertThat(member.snapshot().stats().receivedBytes()).isBetween(1L, (long) FILE_BYTES);
@@ -125,7 +126,7 @@ class StandingCopyTest extends TransferNodes {
         awaitVerified(member);
 
         assertThat(Files.isSymbolicLink(member.file())).isFalse();
-        assertThat(Files.mismatch(original, member.file())).isEqualTo(-1);
+        assertSameContent(member.file(), original);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +81,7 @@ class TransferFileTest {
         copy.finish(CommitListener.UNHEARD);
         copy.close();
         source.close();
-        assertThat(Files.mismatch(original, root.resolve("in/file"))).isEqualTo(-1);
+        assertSameContent(root.resolve("in/file"), original);
         assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static dev.banyan.overlay.Patience.SOON;
 import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,7 +64,7 @@ class TransferResumeTest extends TransferNodes {
         again.receive(header, source);
         awaitVerified(again);
 
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
         assertThat(names(again.directory)).containsExactly("file");
         TransferSnapshot end = again.snapshot();
         assertThat(end.resumedBytes()).isGreaterThan(FILE_BYTES / 5).isLessThan(FILE_BYTES);
@@ -81,7 +82,7 @@ class TransferResumeTest extends TransferNodes {
         again.receive(header, source);
         awaitVerified(again);
 
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
         assertThat(again.snapshot().resumedBytes()).isEqualTo((claimed - 1L) * CHUNK_BYTES);
         assertThat(again.snapshot().stats().receivedBytes())
                 .isEqualTo(FILE_BYTES - again.snapshot().resumedBytes());
@@ -98,7 +99,7 @@ class TransferResumeTest extends TransferNodes {
         }
         again.receive(header, source);
         awaitVerified(again);
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
         assertThat(again.snapshot().resumedBytes()).isEqualTo((long) right * CHUNK_BYTES);
     }
 
@@ -113,8 +114,8 @@ class TransferResumeTest extends TransferNodes {
         sender.runner().limit(0);
         awaitVerified(again, child);
 
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
-        assertThat(Files.mismatch(original, child.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
+        assertSameContent(child.file(), original);
         assertThat(names(again.directory)).containsExactly("file");
         assertTookUp(again, right);
         assertThat(again.snapshot().verifiedChunks()).isEqualTo(header.chunkCount());
@@ -134,7 +135,7 @@ class TransferResumeTest extends TransferNodes {
         sender.runner().limit(0);
         awaitVerified(again);
 
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
         assertTookUp(again, right);
     }
 
@@ -192,7 +193,7 @@ class TransferResumeTest extends TransferNodes {
         }
         again.receive(header, source);
         awaitVerified(again);
-        assertThat(Files.mismatch(original, again.file())).isEqualTo(-1);
+        assertSameContent(again.file(), original);
         assertThat(again.snapshot().resumedBytes()).isEqualTo(10L * CHUNK_BYTES);
     }
 
@@ -211,7 +212,7 @@ class TransferResumeTest extends TransferNodes {
 
         late.receive(header, late.directory, source.id, FileOpener.SYSTEM);
         awaitVerified(late);
-        assertThat(Files.mismatch(original, late.file())).isEqualTo(-1);
+        assertSameContent(late.file(), original);
         assertThat(names(late.directory)).containsExactly("file");
         assertThat(late.snapshot().stats().receivedBytes()).isZero();
         assertThat(late.snapshot().resumedBytes()).isEqualTo(FILE_BYTES);
@@ -251,7 +252,7 @@ class TransferResumeTest extends TransferNodes {
 
         stuck.released.countDown();
         awaitVerified(again, child);
-        assertThat(Files.mismatch(original, child.file())).isEqualTo(-1);
+        assertSameContent(child.file(), original);
         assertThat(again.snapshot().stats().receivedBytes())
                 .isEqualTo(FILE_BYTES - again.snapshot().resumedBytes());
     }

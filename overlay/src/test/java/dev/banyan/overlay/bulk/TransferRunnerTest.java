@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static dev.banyan.overlay.bulk.TransferNode.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,7 +51,7 @@ class TransferRunnerTest extends TransferNodes {
         awaitVerified(relay, left, right);
 
         for (TransferNode node : List.of(relay, left, right)) {
-            assertThat(Files.mismatch(original, node.file())).isEqualTo(-1);
+            assertSameContent(node.file(), original);
             assertThat(names(node.directory)).containsExactly("file");
         }
         await().until(() -> source.snapshot().sentBytes() >= FILE_BYTES);
@@ -74,7 +75,7 @@ class TransferRunnerTest extends TransferNodes {
         TransferNode member = node("member");
         member.receive(header, member.directory, source.id, contentOf(original), FileOpener.SYSTEM);
         awaitVerified(member);
-        assertThat(Files.mismatch(original, member.file())).isEqualTo(-1);
+        assertSameContent(member.file(), original);
         assertThat(names(member.directory)).containsExactly("file");
         assertThat(member.snapshot().verifiedBytes()).isEqualTo(20_000);
         assertThat(member.snapshot().resumedBytes()).isZero();
@@ -120,7 +121,7 @@ class TransferRunnerTest extends TransferNodes {
         awaitVerified(relay);
         TransferNode late = receiver("late", header, relay);
         awaitVerified(late);
-        assertThat(Files.mismatch(original, late.file())).isEqualTo(-1);
+        assertSameContent(late.file(), original);
         assertThat(source.snapshot().sentBytes()).isEqualTo(FILE_BYTES);
     }
 
@@ -147,7 +148,7 @@ class TransferRunnerTest extends TransferNodes {
         awaitVerified(left, right);
 
         for (TransferNode node : List.of(left, right)) {
-            assertThat(Files.mismatch(original, node.file())).isEqualTo(-1);
+            assertSameContent(node.file(), original);
             assertThat(node.snapshot().stats().receivedBytes()).isLessThan(FILE_BYTES + FILE_BYTES / 50);
             assertThat(source.snapshot().sentBytesPerPeer().get(node.id)).isLessThan(FILE_BYTES * 3L / 4);
             assertThat(node.snapshot().longestGap()).isPositive();
@@ -180,7 +181,7 @@ class TransferRunnerTest extends TransferNodes {
         awaitVerified(c, d, e, f);
 
         for (TransferNode survivor : List.of(c, d, e, f)) {
-            assertThat(Files.mismatch(original, survivor.file())).isEqualTo(-1);
+            assertSameContent(survivor.file(), original);
             assertThat(survivor.snapshot().stats().duplicateBytes()).isLessThan(FILE_BYTES / 50);
         }
     }
@@ -203,7 +204,7 @@ class TransferRunnerTest extends TransferNodes {
         child.dial(source);
         awaitVerified(child);
 
-        assertThat(Files.mismatch(original, child.file())).isEqualTo(-1);
+        assertSameContent(child.file(), original);
         assertThat(child.snapshot().stats().rejectedChunks())
                 .as("at most bad-chunk-limit")
                 .isBetween(1L, 3L);
@@ -225,7 +226,7 @@ class TransferRunnerTest extends TransferNodes {
 
         awaitVerified(leaf);
 
-        assertThat(Files.mismatch(original, leaf.file())).isEqualTo(-1);
+        assertSameContent(leaf.file(), original);
         awaitFailure(broken, "cannot receive into", "occupied");
         assertThat(names(broken.directory)).containsExactly("occupied");
     }
@@ -242,7 +243,7 @@ class TransferRunnerTest extends TransferNodes {
 
         awaitVerified(leaf);
 
-        assertThat(Files.mismatch(original, leaf.file())).isEqualTo(-1);
+        assertSameContent(leaf.file(), original);
         awaitFailure(full, "disk full");
         await().untilAsserted(() -> assertThat(names(full.directory)).isEmpty());
     }
@@ -256,8 +257,8 @@ class TransferRunnerTest extends TransferNodes {
         TransferNode relay = receiver("relay", header, source);
         TransferNode leaf = receiver("leaf", header, relay);
         awaitVerified(relay, leaf);
-        assertThat(Files.mismatch(original, relay.file())).isEqualTo(-1);
-        assertThat(Files.mismatch(original, leaf.file())).isEqualTo(-1);
+        assertSameContent(relay.file(), original);
+        assertSameContent(leaf.file(), original);
     }
 
     @Test
@@ -282,7 +283,7 @@ class TransferRunnerTest extends TransferNodes {
         assertThat(slow.isVerified()).isFalse();
         stuck.release();
         awaitVerified(slow);
-        assertThat(Files.mismatch(original, slow.file())).isEqualTo(-1);
+        assertSameContent(slow.file(), original);
     }
 
     @Test
@@ -355,7 +356,7 @@ class TransferRunnerTest extends TransferNodes {
 
         leaf.dial(source);
         awaitVerified(leaf);
-        assertThat(Files.mismatch(original, leaf.file())).isEqualTo(-1);
+        assertSameContent(leaf.file(), original);
     }
 
     @Test

@@ -82,7 +82,9 @@ final class Upstreams {
     }
 
     private void tell(TransferRecord transfer, Routing routing) {
-        List<Optional<NodeId>> parents = routing.upstreams(new TreeSet<>());
+        boolean crossesSites =
+                transfer.upstreams.stream().flatMap(Optional::stream).anyMatch(peer -> isInOtherSite(routing, peer));
+        List<Optional<NodeId>> parents = crossesSites ? routing.upstreams(new TreeSet<>()) : List.of();
         List<Optional<NodeId>> preferred = new ArrayList<>();
         for (int stripe = 0; stripe < transfer.upstreams.size(); stripe++) {
             Optional<NodeId> parent = stripe < parents.size() ? parents.get(stripe) : Optional.empty();

@@ -150,12 +150,8 @@ public final class ContentCache {
         Path path = path(key);
         Object identity = identity(path);
         try {
-            Optional<CacheLabels.Label> label = CacheLabels.read(path);
-            boolean mustHaveDigests =
-                    label.filter(CacheLabels.Label::hasDigests).isPresent();
-            if (!Files.exists(DigestFile.of(path)) && (!mustHaveDigests || key.startsWith(Digests.KEY))) {
-                CacheMigration.addDigests(path, key);
-                label.ifPresent(known -> label(key, known.name()));
+            if (!Files.exists(DigestFile.of(path))) {
+                addMissingDigests(key, path);
             }
             return open(path, evicted);
         } catch (IOException e) {
@@ -164,6 +160,15 @@ public final class ContentCache {
                 evict(path, identity, failure, evicted);
             }
             throw failure;
+        }
+    }
+
+    private void addMissingDigests(String key, Path path) throws IOException {
+        Optional<CacheLabels.Label> label = CacheLabels.read(path);
+        boolean mustHaveDigests = label.filter(CacheLabels.Label::hasDigests).isPresent();
+        if (!mustHaveDigests || key.startsWith(Digests.KEY)) {
+            CacheMigration.addDigests(path, key);
+            label.ifPresent(known -> label(key, known.name()));
         }
     }
 
