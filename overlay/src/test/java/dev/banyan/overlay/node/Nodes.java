@@ -42,6 +42,7 @@ public final class Nodes implements AutoCloseable {
     private final Path directory;
     private final Function<OverlaySettings, Overlay> starter;
     private final Map<String, Overlay> started = new LinkedHashMap<>();
+    private Function<String, OverlaySettings> baseSettings = Nodes::settings;
 
     /** @param directory for files sent and received */
     public Nodes(Path directory) {
@@ -59,10 +60,7 @@ public final class Nodes implements AutoCloseable {
      * because some round trips took longer than others.
      */
     public static OverlaySettings settings(String name) {
-        return OverlaySettings.load()
-                .withName(name)
-                .with("banyan.light", true)
-                .with("banyan.link.threads", 1)
+        return lightSettings(name)
                 .with("banyan.link.handshake-timeout", SOON)
                 .with("banyan.link.liveness.suspect-after", SOON)
                 .with("banyan.link.liveness.dead-after", SOON.multipliedBy(2))
@@ -73,6 +71,16 @@ public final class Nodes implements AutoCloseable {
                 .with("banyan.tree.attach.leave-timeout", SOON);
     }
 
+    private static OverlaySettings lightSettings(String name) {
+        return OverlaySettings.load().withName(name).with("banyan.light", true).with("banyan.link.threads", 1);
+    }
+
+    /** Starts further nodes with the product's timeouts instead of those of {@link #settings}. */
+    public Nodes withDefaultTimeouts() {
+        baseSettings = Nodes::lightSettings;
+        return this;
+    }
+
     /** With these keys of {@code banyan.security}. */
     public static OverlaySettings secured(OverlaySettings settings, Map<String, Object> security) {
         return OverlaySettings.of(settings.with("banyan.security", security).config());
@@ -80,7 +88,7 @@ public final class Nodes implements AutoCloseable {
 
     /** Starts a node; with the given changes to its settings. */
     public Overlay start(String name, UnaryOperator<OverlaySettings> with) {
-        OverlaySettings settings = settings(name);
+        OverlaySettings settings = baseSettings.apply(name);
         if (started.isEmpty()) {
             settings = settings.with("banyan.tree.root-preference", 100);
         } else {
@@ -97,7 +105,7 @@ public final class Nodes implements AutoCloseable {
         List<String> others = names.subList(1, names.size());
         String seed = first().controlAddress();
         List<Overlay> overlays = others.parallelStream()
-                .map(name -> starter.apply(with.apply(settings(name).withSeeds(List.of(seed)))))
+                .map(name -> starter.apply(with.apply(baseSettings.apply(name).withSeeds(List.of(seed)))))
                 .toList();
         for (int i = 0; i < others.size(); i++) {
             started.put(others.get(i), overlays.get(i));

@@ -27,7 +27,6 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,18 +115,11 @@ class TlsNodesTest {
                 directory.resolve("both.pem"), Files.readString(old.trusted()) + Files.readString(next.trusted()));
         List<String> names = List.of("a", "b", "c");
         Map<String, Map<String, Object>> files = new TreeMap<>();
-        try (Nodes nodes = new Nodes(directory)) {
-            for (String name : names) {
-                files.put(name, old.issue(name));
+        try (Nodes nodes = new Nodes(directory).withDefaultTimeouts()) {
+ for (String name : names) { files.put(name, old.issue(name));
                 Path trusted = Files.copy(old.trusted(), directory.resolve(name + ".trusted"));
                 files.get(name).put("trusted", trusted.toString());
-                // Removing a CA closes the links, and a busy machine may need longer than the default to reopen them.
-                // The first receipt waits for this time too.
-                nodes.start(
-                        name,
-                        settings -> with(files.get(name))
-                                .apply(settings)
-                                .with("banyan.tree.attach.orphan-grace", Duration.ofSeconds(10)));
+                nodes.start(name, with(files.get(name)));
             }
             Nodes.Party party = nodes.party("g").receiveEverywhere();
             CompletionStage<List<String>> heard = party.at("c")

@@ -32,6 +32,7 @@ final class AttachParts {
     final Departure departure;
     final PlaceChanges changes;
     final RootClaims claims;
+    final Reconnect reconnect;
     final Improvement improvement;
     final Admission admission;
     final Handover handover;
@@ -62,6 +63,7 @@ final class AttachParts {
         departure = new Departure(this);
         changes = new PlaceChanges(this);
         claims = new RootClaims(this);
+        reconnect = new Reconnect(this);
         improvement = new Improvement(this);
         admission = new Admission(this);
         handover = new Handover(this);

@@ -88,6 +88,7 @@ public final class Attachment implements TreeProtocol {
         parts.reachability.reservationsLapsed(parts.children.expireReservations());
         parts.handover.tick();
         parts.search.tick();
+        parts.reconnect.tick();
         parts.claims.tick();
         parts.changes.tick();
         parts.idle.tick();

@@ -170,8 +170,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         }
         if (parts.place.hasParent(peer)) {
             parts.place.loseParent();
-            Member root = parts.place.root();
-            boolean rootLost = root != null && root.id().equals(peer);
+            boolean reconnects = !input.processGone() && parts.reconnect.begin(peer);
+            boolean rootLost = !reconnects && parts.place.hasRoot(peer);
             parts.changes.orphaned(peer, Cause.PARENT_LOST, input.cause(), input.processGone());
             if (rootLost) {
                 parts.claims.rootLost(input.processGone());
@@ -186,8 +186,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     public @Nullable Void linkSuspected(Input.LinkSuspected input) {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
-            Member root = parts.place.root();
-            if (parts.place.isIdle() && root != null && root.id().equals(input.peer())) {
+            if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
                 // At the full rate, the missing heartbeat has already made the successor check on the root.
                 parts.claims.rootLost(false);
             }

@@ -1,5 +1,6 @@
 package dev.banyan.tree.attach;
 
+import java.time.Duration;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason;
@@ -50,8 +51,11 @@ final class ParentSearch {
 
     /** What the search asks of the machine around it. */
     interface Surroundings {
-        /** Where a node that the parent's failover plan names accepts links; empty for others. */
+        /** The link address of the failover plan's target or of a {@linkplain Reconnect former parent}; empty for others. */
         Optional<String> plannedAddress(NodeId node);
+
+        /** Whether the node is the parent that has just closed its link, and so is known to be alive. */
+        boolean isReconnecting(NodeId node);
 
         /** Peers worth a probe, best first. */
         List<NodeId> sources();
@@ -584,8 +588,11 @@ final class ParentSearch {
         phase = Phase.REQUESTED;
         long handover =
                 displaces.isEmpty() ? 0 : context.settings.handoverTime().toNanos();
-        deadlineNanos =
-                context.now() + Math.max(context.patient(context.settings.requestTimeout()), 4 * rtt) + handover;
+        // A parent that has closed all its links answers many handshakes at once.
+        Duration timeout = dataAddress.isPresent() && surroundings.isReconnecting(node)
+                ? context.settings.reservationTime()
+                : context.settings.requestTimeout();
+        deadlineNanos = context.now() + Math.max(context.patient(timeout), 4 * rtt) + handover;
         long sequence = requests.add(node, context.now(), rtt, reason);
         AttachMessage.AttachRequest request = new AttachMessage.AttachRequest(
                 sequence,

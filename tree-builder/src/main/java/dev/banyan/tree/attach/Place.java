@@ -86,8 +86,12 @@ final class Place {
         return successor;
     }
 
+    boolean hasRoot(NodeId node) {
+        return root != null && root.id().equals(node);
+    }
+
     boolean isRoot() {
-        return root != null && root.id().equals(context.id());
+        return hasRoot(context.id());
     }
 
     /** Whether that root will do: a root follows only better ones. */

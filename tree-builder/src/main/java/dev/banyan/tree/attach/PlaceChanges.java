@@ -1,5 +1,7 @@
 package dev.banyan.tree.attach;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.attach.ParentSearch.Found;
 import dev.banyan.tree.attach.ParentSearch.Goal;
@@ -93,7 +95,11 @@ final class PlaceChanges {
         lostParent = parent;
         context.tell(new TreeEvent.Orphaned(parent, cause, detail));
         if (!parts.departure.isLeaving()) {
-            parts.search.begin(Goal.persistent(cause, Urgency.ORPHAN), parts.failover.targets());
+            List<NodeId> targets = new ArrayList<>(parts.failover.targets());
+            if (parts.reconnect.isTarget(parent)) {
+                targets.add(0, parent);
+            }
+            parts.search.begin(Goal.persistent(cause, Urgency.ORPHAN), targets);
         }
     }
 

@@ -25,7 +25,12 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
 
     @Override
     public Optional<String> plannedAddress(NodeId node) {
-        return parts.failover.addressOf(node);
+        return isReconnecting(node) ? Optional.of(parts.place.parentAddress()) : parts.failover.addressOf(node);
+    }
+
+    @Override
+    public boolean isReconnecting(NodeId node) {
+        return parts.reconnect.isTarget(node);
     }
 
     @Override

@@ -126,4 +126,45 @@ class OrphanDialTest {
 
         assertThat(stand.attachment.children()).isEmpty();
     }
+
+    private static void reconnect(Stand stand, long handshakeMillis) {
+        stand.effects.clear();
+        stand.tell(new Input.LinkClosed(id("p"), "the CA is no longer trusted", false));
+        long sequence = askedWithDial(stand, "p").sequence();
+        stand.pass(handshakeMillis);
+        stand.tell(new Input.LinkOpened(id("p")));
+        stand.receive("p", new AttachMessage.AttachAccepted(sequence, 9, "p:1", Stand.position("old", 0, 2)));
+    }
+
+    @Test
+    void aResponsiveParentThatClosesTheLinkIsDialledAgainWithoutTheControlChannel() {
+        Stand stand = Stand.attached(4);
+
+        reconnect(stand, 2 * stand.settings.requestTimeout().toMillis());
+
+        assertThat(stand.attachment.parent()).contains(id("p"));
+        assertThat(stand.last(AttachMessage.AttachRequest.class, "p")).isEmpty();
+    }
+
+    @Test
+    void aParentThatKeepsClosingTheLinkIsNotDialledInALoop() {
+        Stand stand = Stand.attached(4);
+        reconnect(stand, 1);
+        stand.effects.clear();
+
+        stand.tell(new Input.LinkClosed(id("p"), "malformed frame", false));
+
+        assertThat(stand.effects).noneMatch(Effect.OpenLink.class::isInstance);
+    }
+
+    @Test
+    void anUnresponsiveParentIsNotDialledAgain() {
+        Stand stand = Stand.attached(4);
+        stand.effects.clear();
+
+        stand.tell(new Input.LinkSuspected(id("p")));
+        stand.tell(new Input.LinkClosed(id("p"), "silent", false));
+
+        assertThat(stand.effects).noneMatch(Effect.OpenLink.class::isInstance);
+    }
 }

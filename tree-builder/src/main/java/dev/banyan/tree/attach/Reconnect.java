@@ -1,0 +1,51 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dials a responsive parent again after its link was closed, as happens when a CA is removed. The failover plan assumes that the parent has
+ * failed, and a search depends on control connections that may have been closed too; either can outlast the orphan grace period.
+ */
+final class Reconnect {
+    /** If the link closes again within this time, the fault is probably permanent and the node looks for another parent. */
+    static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
+
+    private final AttachParts parts;
+    private @Nullable NodeId target;
+    private long nextNanos = Long.MIN_VALUE;
+
+    Reconnect(AttachParts parts) {
+        this.parts = parts;
+    }
+
+    /** Makes the parent the first target of the next search, unless it was already unresponsive or leaving. Returns whether it did. */
+    boolean begin(NodeId parent) {
+        if (parts.search.isPersistent()
+                || parts.departure.isLeaving()
+                || parts.place.parentAddress().isEmpty()
+                || parts.context.now() < nextNanos) {
+            return false;
+        }
+        target = parent;
+        nextNanos = parts.context.now() + INTERVAL_MIN.toNanos();
+        return true;
+    }
+
+    boolean isTarget(NodeId node) {
+        return node.equals(target);
+    }
+
+    /** Ends the attempt once its dial has ended. A root counts as lost only if the attempt has failed. */
+    void tick() {
+        NodeId dialled = target;
+        if (dialled == null || parts.search.hasDialled(dialled)) {
+            return;
+        }
+        target = null;
+        if (!parts.place.hasParent(dialled) && parts.place.hasRoot(dialled)) {
+            parts.claims.rootLost(false);
+        }
+    }
+}
