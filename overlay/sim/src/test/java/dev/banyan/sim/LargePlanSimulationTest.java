@@ -70,7 +70,14 @@ class LargePlanSimulationTest {
                 .max()
                 .orElseThrow();
         assertThat(leafBytes).isBetween(1, 4095);
+        List<Long> summed = new ArrayList<>();
+        for (int tenth = 0; tenth < 400; tenth++) {
+            sited.simulation.runFor(Duration.ofMillis(100));
+            summed.add(sited.awaitOutcome(5, id).summedBytes());
+        }
+        assertThat(summed).as("members that move are counted once").allMatch(sum -> sum <= (members - 1) * FILE);
         assertThat(sums).isNotEmpty();
+        assertThat(sited.awaitOutcome(5, id).summedBytes()).isEqualTo((members - 1) * FILE);
         reporter.publishEntry(
                 members + " members",
                 String.format(
@@ -84,8 +91,6 @@ class LargePlanSimulationTest {
                                 / FILE,
                         leafBytes));
 
-        List<Long> summed = sumsUntilComplete(sited, id);
-
         List<String> selected = sited.group.alive().stream()
                 .filter(node -> SimNames.index(node.id()) % 2 == 0)
                 .map(node -> node.id().name())
@@ -98,20 +103,6 @@ class LargePlanSimulationTest {
         assertThat(sited.group.alive().stream()
                         .filter(node -> node.transfers().transfer(second).isPresent()))
                 .hasSize(selected.size() + 1);
-        reporter.publishEntry("selection", selected.size() + " members verified");
-        assertThat(summed)
-                .as("the summed bytes in the seconds after the transfer")
-                .contains((members - 1) * FILE);
-    }
-
-    /** The sum takes one interval per hop, and omits a subtree that has moved until it has arrived over the new path. */
-    private static List<Long> sumsUntilComplete(SitedGroup sited, TransferId id) {
-        List<Long> sums = new ArrayList<>();
-        while (sums.size() < 120 && !sums.contains((sited.members - 1) * FILE)) {
-            sited.simulation.runFor(Duration.ofSeconds(1));
-            sums.add(sited.node(5).transfers().outcome(id).orElseThrow().summedBytes());
-        }
-        return sums;
     }
 
     @Tag("long")

@@ -33,7 +33,7 @@ final class RecipientResults {
             bytes += verifiedBytes(entry);
             failed += entry.state().isFinal() ? 1 : 0;
         }
-        // A subtree that has moved is summed twice for a moment.
+        // The sum includes failed members, and the subtree of a frozen relay until its link is closed.
         bytes = Math.max(
                 bytes,
                 Math.min(

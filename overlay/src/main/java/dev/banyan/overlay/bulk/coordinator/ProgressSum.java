@@ -5,20 +5,33 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 
-/** Sums the verified bytes of a large transfer on the way to its source, so that each link carries one number per interval. */
+/**
+ * Sums the verified bytes of a large transfer on the way to its source, so that each link carries one number.
+ *
+ * <p>A subtree that moves must leave the sum on its old path before it enters on the new one, or the source counts it twice. Decreases are
+ * therefore forwarded at once, and the first sum on a new path waits for one progress interval.
+ */
 final class ProgressSum {
-    private final long intervalNanos;
+    private final long ownIntervalNanos;
+    private final long relayIntervalNanos;
     private final Map<NodeId, Long> neighbours = new TreeMap<>();
     private long ownBytes;
     private long toldBytes;
     private Optional<NodeId> toldTo = Optional.empty();
-    private long nextNanos = Long.MIN_VALUE;
+    private long toldNanos = Long.MIN_VALUE;
+    private long heldUntilNanos = Long.MIN_VALUE;
+    private boolean hasRelayedNews;
 
-    ProgressSum(Duration interval) {
-        this.intervalNanos = interval.toNanos();
+    /**
+     * @param ownInterval the least time between two sums if only this node has made progress
+     * @param relayInterval the same after a neighbour's sum; it adds to the delay at every hop
+     */
+    ProgressSum(Duration ownInterval, Duration relayInterval) {
+        this.ownIntervalNanos = ownInterval.toNanos();
+        this.relayIntervalNanos = Math.min(ownIntervalNanos, relayInterval.toNanos());
     }
 
     void own(long verifiedBytes) {
@@ -27,6 +40,7 @@ final class ProgressSum {
 
     void heard(NodeId neighbour, long verifiedBytes) {
         neighbours.put(neighbour, verifiedBytes);
+        hasRelayedNews = true;
     }
 
     void lose(NodeId neighbour) {
@@ -43,21 +57,35 @@ final class ProgressSum {
         return Math.max(0, bytes);
     }
 
-    /** When {@link #takeDue} returns something, or {@link TreeProtocol#NEVER}. */
+    /** When {@link #sendDue} has work, possibly in the past; or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(Optional<NodeId> towardsSource) {
-        long known = towardsSource.equals(toldTo) ? toldBytes : 0;
-        return towardsSource.isPresent() && bytes(towardsSource) != known ? nextNanos : TreeProtocol.NEVER;
+        if (!towardsSource.equals(toldTo)) {
+            return Long.MIN_VALUE;
+        }
+        long bytes = bytes(towardsSource);
+        if (towardsSource.isEmpty() || bytes == toldBytes) {
+            return TreeProtocol.NEVER;
+        }
+        return bytes < toldBytes
+                ? Long.MIN_VALUE
+                : Math.max(heldUntilNanos, toldNanos + (hasRelayedNews ? relayIntervalNanos : ownIntervalNanos));
     }
 
-    /** Returns the sum if it is due for the neighbour towards the source. */
-    OptionalLong takeDue(Optional<NodeId> towardsSource, long nowNanos) {
-        if (nowNanos < nextWakeNanos(towardsSource)) {
-            return OptionalLong.empty();
+    /** Sends the sum if it is due, and retracts it from a neighbour that no longer leads to the source. */
+    void sendDue(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
+        if (!towardsSource.equals(toldTo)) {
+            if (toldBytes > 0) {
+                toldTo.ifPresent(former -> send.accept(former, 0));
+                heldUntilNanos = nowNanos + ownIntervalNanos;
+            }
+            toldTo = towardsSource;
+            toldBytes = 0;
         }
-        towardsSource.ifPresent(neighbours::remove);
-        toldTo = towardsSource;
-        toldBytes = bytes(towardsSource);
-        nextNanos = nowNanos + intervalNanos;
-        return OptionalLong.of(toldBytes);
+        if (nowNanos >= nextWakeNanos(towardsSource)) {
+            toldBytes = bytes(towardsSource);
+            toldNanos = nowNanos;
+            hasRelayedNews = false;
+            send.accept(towardsSource.orElseThrow(), toldBytes);
+        }
     }
 }

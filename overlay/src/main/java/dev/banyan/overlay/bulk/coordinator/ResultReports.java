@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import java.util.function.ObjLongConsumer;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.tree.protocol.NodeId;
@@ -72,7 +73,7 @@ final class ResultReports {
         this.ownUnreported = takes;
         this.settings = settings;
         this.changed = changed;
-        this.sum = new ProgressSum(settings.progressInterval());
+        this.sum = new ProgressSum(settings.progressInterval(), settings.resultInterval());
         this.results = new MemberResults(
                 header.source(),
                 settings.membersMax(),
@@ -129,9 +130,11 @@ final class ResultReports {
         noteAtSource(!isComplete());
     }
 
-    /** Returns the sum of the progress if it is due. */
-    OptionalLong takeDueSum(Optional<NodeId> towardsSource, long nowNanos) {
-        return extraNanos > 0 ? sum.takeDue(towardsSource, nowNanos) : OptionalLong.empty();
+    /** Sends the sum of the progress if it is due. */
+    void sendDueSum(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
+        if (extraNanos > 0) {
+            sum.sendDue(towardsSource, nowNanos, send);
+        }
     }
 
     /** At the source: all of the file is here. */

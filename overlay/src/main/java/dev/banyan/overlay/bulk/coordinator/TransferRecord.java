@@ -310,9 +310,7 @@ final class TransferRecord {
     void tellResults(long nowNanos) {
         Optional<NodeId> to = towardsSource();
         results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
-        results.takeDueSum(to, nowNanos)
-                .ifPresent(bytes ->
-                        neighbourhood.tell(to.orElseThrow(), new TransferMessage.Progress(header.id(), bytes)));
+        results.sendDueSum(to, nowNanos, (peer, bytes) -> neighbourhood.tell(peer, new TransferMessage.Progress(header.id(), bytes)));
     }
 
     /** A neighbour tells results. */
