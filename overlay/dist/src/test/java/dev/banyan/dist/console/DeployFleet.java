@@ -61,9 +61,6 @@ final class DeployFleet implements AutoCloseable {
                 .withName("web-" + number)
                 .with("banyan.light", true)
                 .with("banyan.link.threads", 1)
-                // On a busy machine, members would give up their relays and request further copies from the source.
-                .with("banyan.bulk.plan-patience", "10s")
-                .with("banyan.bulk.upstream-idle", "10s")
                 .with("banyan.role", "edge")
                 .with("banyan.edge-seeds", List.of(seed))
                 .with("banyan.security.insecure", true)

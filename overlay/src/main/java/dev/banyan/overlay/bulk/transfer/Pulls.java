@@ -200,8 +200,7 @@ final class Pulls {
             boolean gives = link.offers(index) || mayBring(link, index);
             if (!gives
                     || !link.isUsable()
-                    || endGame.isLate(index, link.number)
-                    || !state.border.allows(state.stripeOf(index), link)) {
+                    || endGame.isLate(index, link.number) || isLeftToUpstream(index, link) || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.number == lastTried || link.wrong.get(index)) {
@@ -213,6 +212,13 @@ final class Pulls {
             }
         }
         return othersWill || again == null || !canAsk(again) ? null : again;
+    }
+
+    /** Whether the link leads to the source, which is spared a chunk that the stripe's upstream will push anyway. */
+    private boolean isLeftToUpstream(int index, BulkPeer link) {
+        int stripe = state.stripeOf(index);
+        BulkPeer upstream = state.upstreams[stripe];
+        return state.leadsToSource(link) && upstream != null && upstream != link && upstreams.sparesSource(stripe);
     }
 
     /** A pure relay does not show what it has. One that takes the stripe from this node brings none of it. */

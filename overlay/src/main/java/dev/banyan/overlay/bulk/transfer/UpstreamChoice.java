@@ -26,12 +26,15 @@ final class UpstreamChoice {
     /** Times that the time for a pure relay is doubled at most. */
     private static final int VAIN_MAX = 5;
 
-    /** Up to so many recipients, the source gets no {@linkplain #sparesSource grace period}. */
+    /** Up to this many recipients, the source's {@linkplain #sparesSource grace period} ends when an upstream fails. */
     private static final int FEW_RECIPIENTS = 64;
     /** The grace period grows by one plan patience for so many more recipients. */
     private static final int RECIPIENTS_PER_PATIENCE = 16;
 
     private static final int GRACE_PATIENCES_MAX = 30;
+
+    /** The shortest grace period while no upstream has failed. Nine nodes on two processors delay plans and links by 5 s. */
+    private static final int BUSY_GRACE_PATIENCES = 10;
 
     /** What has become of one stripe since its plan came. */
     private static final class Turn {
@@ -65,6 +68,7 @@ final class UpstreamChoice {
     private boolean wasPlanned;
     private long patienceEndsNanos;
     private long graceNanos;
+    private long busyGraceNanos;
     private long graceBeganNanos;
 
     UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
@@ -76,22 +80,30 @@ final class UpstreamChoice {
     /** Sets the approximate number of recipients. */
     void recipients(int count) {
         int patiences = Math.min(GRACE_PATIENCES_MAX, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_PATIENCE);
-        graceNanos = state.header.isPlanned()
-                ? patiences * state.settings.planPatience().toNanos()
-                : 0;
+        long patienceNanos = state.header.isPlanned() && count > 1 ? state.settings.planPatience().toNanos() : 0;
+        graceNanos = patiences * patienceNanos;
+        busyGraceNanos = Math.max(patiences, BUSY_GRACE_PATIENCES) * patienceNanos;
     }
 
     /**
-     * Whether the stripe must not be taken from the source unless the plan says so. In a large group, and more so on overloaded machines,
+     * Whether the stripe must not be taken from the source unless the plan says so. In a large group, or on busy machines,
      * the plan and the first chunks take many seconds to reach everybody. The source's tree neighbours would meanwhile each take a whole copy
      * from it, and slow down the stripes that all others wait for. So they turn to it only when the stripe has stalled for a grace period.
      */
-    private boolean sparesSource(int stripe) {
+    boolean sparesSource(int stripe) {
         return state.nowNanos < graceEndsNanos(stripe);
     }
 
     private long graceEndsNanos(int stripe) {
-        return graceNanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + graceNanos;
+        long nanos = hasFailed(stripe) ? graceNanos : busyGraceNanos;
+        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + nanos;
+    }
+
+    /** Whether there is evidence that the stripe will not arrive as planned. An upstream that still answers pings is merely late. */
+    private boolean hasFailed(int stripe) {
+        BulkPeer current = state.upstreams[stripe];
+        return (current != null && (current.suspected || current.pureRelay || current.badChunks > 0))
+                || (isPlanned() && state.plannedParents.get(stripe).isEmpty());
     }
 
     /** There is a plan, or another one: who is to push each stripe. */
@@ -457,15 +469,16 @@ final class UpstreamChoice {
             if (state.leadsToSource(link) && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
-            if (isBeyondBorder(stripe, link)) {
+            // A second link to the same peer would only repeat the chunks in flight.
+            if (link.peer.equals(current.peer) || isBeyondBorder(stripe, link)) {
                 continue;
             }
-            int offers = link == current ? 0 : link.offersOf(missing);
+            int offers = link.offersOf(missing);
             if (offers > few) {
                 return link;
             }
             pullable |= offers > 0;
-            boolean mayBring = link != current && link.pureRelay && !waitsForThisNode(stripe, link);
+            boolean mayBring = link.pureRelay && !waitsForThisNode(stripe, link);
             relay = relay == null && mayBring ? link : relay;
         }
         return pullable ? null : relay;

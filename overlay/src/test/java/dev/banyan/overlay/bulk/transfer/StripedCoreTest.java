@@ -317,4 +317,43 @@ class StripedCoreTest {
             assertThat(close.reason()).contains("banyan.bulk.link-limit");
         });
     }
+
+    /** One of eight recipients, a neighbour of the source, which has received one chunk of stripe 1 from its planned parent. */
+    private static CoreProbe belowARelay() {
+        CoreProbe neighbour = CoreProbe.oneOf(8, 2).open(UP, "s", LinkRole.PARENT, ALL).pages(UP);
+        return neighbour.open(OTHER, "x", LinkRole.PARENT, ALL).planned("s", "x").take(OTHER, 1);
+    }
+
+    @Test
+    void aPlanOrLinkThatABusyMachineDelaysDoesNotMakeTheSourceSendAnotherCopy() {
+        CoreProbe neighbour = CoreProbe.oneOf(8, 2).open(UP, "s", LinkRole.PARENT, ALL);
+
+        assertThat(neighbour.after(5 * PATIENCE_MILLIS).upstreamLink(1)).isEmpty();
+        assertThat(neighbour.planned("s", "x").after(5 * PATIENCE_MILLIS).upstreamLink(1)).isEmpty();
+        assertThat(neighbour.after(5 * PATIENCE_MILLIS).upstreamLink(1)).hasValue(UP);
+    }
+
+    @Test
+    void theSourceReplacesARelayThatAnswersPingsOnlyAfterALongStall() {
+        CoreProbe neighbour = belowARelay();
+
+        assertThat(neighbour.after(9 * PATIENCE_MILLIS).upstreamLink(1)).hasValue(OTHER);
+        assertThat(neighbour.after(PATIENCE_MILLIS).upstreamLink(1)).hasValue(UP);
+    }
+
+    @Test
+    void theSourceReplacesAnUnresponsiveRelayAtOnce() {
+        CoreProbe neighbour = belowARelay().after(PATIENCE_MILLIS);
+
+        neighbour.linkSuspected(OTHER, true);
+
+        assertThat(neighbour.upstreamLink(1)).hasValue(UP);
+    }
+
+    @Test
+    void aSecondLinkToALateUpstreamDoesNotReplaceTheFirst() {
+        CoreProbe neighbour = belowARelay().open(THIRD, "x", LinkRole.CHILD, ALL);
+
+        assertThat(neighbour.after(2 * PATIENCE_MILLIS).upstreamLink(1)).hasValue(OTHER);
+    }
 }
