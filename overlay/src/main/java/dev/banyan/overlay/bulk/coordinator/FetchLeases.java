@@ -5,6 +5,9 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -50,8 +53,11 @@ final class FetchLeases {
     /** Most keys for which claims are passed on, and most fetches that are remembered. */
     private static final int KEYS_MAX = 1000;
 
-    /** Most consecutive leases for keepers, so that one whose offers always fail cannot keep claimants from the origin. */
+    /** Most leases for keepers on behalf of one claimant, so that a keeper whose offers always fail cannot keep it from the origin. */
     static final int KEEPER_LEASES_MAX = 4;
+
+    /** The same for all claimants of a key together. */
+    private static final int KEEPER_LEASES_PER_KEY_MAX = 256;
 
     private static final long NEVER_YET = Long.MIN_VALUE / 2;
 
@@ -79,16 +85,18 @@ final class FetchLeases {
      * @param via the child that has told the claim; null for one of this node
      * @param sinceNanos when the member first claimed what it still claims
      */
-    private record Claim(TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long heardNanos) {
+    private record Claim(
+            TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long heardNanos) {
         NodeId member() {
             return message.member();
         }
     }
 
-    /** @param keeperLeases how many consecutive leases, up to this one, went to keepers instead of claimants */
-    private record Fetch(NodeId member, long grant, boolean whole, int keeperLeases, long heardNanos) {
-        boolean haveKeepersFailed() {
-            return keeperLeases >= (whole ? KEEPER_LEASES_MAX : 1);
+    /** @param keeperLeases the claimant of each consecutive lease, up to this one, that went to a keeper instead */
+    private record Fetch(NodeId member, long grant, boolean whole, List<NodeId> keeperLeases, long heardNanos) {
+        boolean haveKeepersFailed(NodeId claimant) {
+            return keeperLeases.size() >= (whole ? KEEPER_LEASES_PER_KEY_MAX : 1)
+                    || Collections.frequency(keeperLeases, claimant) >= KEEPER_LEASES_MAX;
         }
     }
 
@@ -314,7 +322,7 @@ final class FetchLeases {
                 && fetch.member().equals(claim.member())
                 && fetch.grant() > claim.stalledGrant()) {
             // It has not heard of its grant.
-            grant(key, fetch.member(), fetch.grant(), 0, nowNanos);
+            grant(key, fetch.member(), fetch.grant(), List.of(), nowNanos);
             return;
         }
         if (isSupplied(claim, claimedNanos, nowNanos)) {
@@ -322,12 +330,9 @@ final class FetchLeases {
         }
         TransferRecord offer = transfers.fetched(key);
         boolean hasSource = offer != null && !roster.isStruck(offer.header.source());
-        if (hasSource || claim.preloads()) {
-            grant(key, claim.member(), nextGrant(claim), 0, nowNanos);
+        if (hasSource || claim.preloads() || (fetch != null && fetch.haveKeepersFailed(claim.member()))) {
+            grant(key, claim.member(), nextGrant(claim), List.of(), nowNanos);
             return;
-        }
-        if (fetch != null && fetch.haveKeepersFailed()) {
-            grant(key, claim.member(), nextGrant(claim), 0, nowNanos);
         }
         roster.holders.forget(key);
         cacheLookup.begin(key, roster.siteOf(claim.member()), transfers.mayHaveBeenOffered(key), nowNanos);
@@ -355,16 +360,23 @@ final class FetchLeases {
         Claim claim = leases.get(key);
         Fetch fetch = fetches.get(key);
         Optional<NodeId> keeper = result.keeper();
-        int keeperLeases = keeper.isEmpty() ? 0 : 1 + (fetch == null ? 0 : fetch.keeperLeases());
+
         if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+            List<NodeId> keeperLeases = keeper.isEmpty() ? List.of() : withKeeperLease(fetch, claim.member());
             grant(key, keeper.orElse(claim.member()), nextGrant(claim.message()), keeperLeases, nowNanos);
         } else if (keeper.isPresent()
                 && fetch != null
                 && !fetch.whole()
                 && !fetch.member().equals(keeper.get())) {
             // The download has begun. Recipients keep the bytes that it has brought.
-            grant(key, keeper.get(), fetch.grant() + 1, keeperLeases, nowNanos);
+            grant(key, keeper.get(), fetch.grant() + 1, withKeeperLease(fetch, fetch.member()), nowNanos);
         }
+    }
+
+    private static List<NodeId> withKeeperLease(@Nullable Fetch previous, NodeId claimant) {
+        List<NodeId> claimants = new ArrayList<>(previous == null ? List.of() : previous.keeperLeases());
+        claimants.add(claimant);
+        return claimants;
     }
 
     /** A member has the requested content in its cache. {@code via} is the reporting child, or null for this node. */
@@ -389,7 +401,7 @@ final class FetchLeases {
         return !brokeOff && !roster.isStruck(offer.header.source());
     }
 
-    private void grant(String key, NodeId member, long grant, int keeperLeases, long nowNanos) {
+    private void grant(String key, NodeId member, long grant, List<NodeId> keeperLeases, long nowNanos) {
         fetches.put(key, new Fetch(member, grant, false, keeperLeases, nowNanos));
         granted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
@@ -421,7 +433,7 @@ final class FetchLeases {
         Fetch known = fetches.get(message.key());
         boolean isNewest = known == null || message.grant() >= known.grant();
         if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
-            int keeperLeases = known == null ? 0 : known.keeperLeases();
+            List<NodeId> keeperLeases = known == null ? List.of() : known.keeperLeases();
             fetches.put(
                     message.key(),
                     new Fetch(message.member(), message.grant(), message.whole(), keeperLeases, nowNanos));

@@ -74,8 +74,27 @@ class FetchLeasesTest extends OneDirectory {
             assertThat(grantees()).containsExactly(X);
             from(X, new FetchProgressed(KEY, X, grant, true));
         }
+
         claim(KEY);
+
         assertThat(grantees()).containsExactly(CHILD);
+        assertThat(sentTo(X, ContentSought.class))
+                .as("the keeper cannot take over again")
+                .isEmpty();
+    }
+
+    @Test
+    void aKeeperServesOneClaimantAfterAnother() {
+        becomeRoot();
+        for (int grant = 1; grant <= 2 * FetchLeases.KEEPER_LEASES_MAX; grant++) {
+            from(CHILD, new ClaimFetch(KEY, new NodeId("claimant-" + grant, 1, "host:1"), 0, false));
+            assertThat(grantees()).isEmpty();
+
+            from(X, new ContentKept(KEY, X));
+
+            assertThat(grantees()).containsExactly(X);
+            from(X, new FetchProgressed(KEY, X, grant, true)).after(1000);
+        }
     }
 
     @Test
