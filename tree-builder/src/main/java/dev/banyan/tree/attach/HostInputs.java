@@ -5,7 +5,6 @@ import dev.banyan.tree.attach.ParentSearch.Found;
 import dev.banyan.tree.attach.ParentSearch.Goal;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
-import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason;
 import dev.banyan.tree.protocol.TreeEvent;

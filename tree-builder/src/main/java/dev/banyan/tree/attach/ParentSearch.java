@@ -1,10 +1,10 @@
 package dev.banyan.tree.attach;
 
-import java.time.Duration;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason;
 import dev.banyan.tree.protocol.TreeEvent.Cause;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -430,6 +430,11 @@ final class ParentSearch {
         Goal g = goal;
         if (g != null && isDialledWithRequest(peer)) {
             spendNumber();
+            if (surroundings.isReconnecting(peer)) {
+                // The failover plan must not wait for a second attempt.
+                resume();
+                return;
+            }
             forgetTarget();
             request(g, new ParentChoice.Choice(peer), Reasons.ADVISED, Optional.empty());
         }

@@ -1,7 +1,5 @@
 package dev.banyan.tree.attach;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.attach.ParentSearch.Found;
 import dev.banyan.tree.attach.ParentSearch.Goal;
@@ -12,6 +10,8 @@ import dev.banyan.tree.protocol.PlaceReason;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeEvent.Cause;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

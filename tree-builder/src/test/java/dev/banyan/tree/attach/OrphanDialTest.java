@@ -167,4 +167,15 @@ class OrphanDialTest {
 
         assertThat(stand.effects).noneMatch(Effect.OpenLink.class::isInstance);
     }
+
+    @Test
+    void aRefusedRedialIsFollowedAtOnceByTheFailoverPlan() {
+        Stand stand = Stand.attached(4);
+        stand.receive("p", new AttachMessage.FailoverPlan(List.of(new Assignment(Stand.ME, id("s"), "s:1"))));
+
+        stand.tell(new Input.LinkClosed(id("p"), "the CA is no longer trusted", false));
+        stand.tell(new Input.LinkClosed(id("p"), "refused", false));
+
+        assertThat(askedWithDial(stand, "s").urgency()).isEqualTo(Urgency.ORPHAN);
+    }
 }
