@@ -37,10 +37,11 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class VersionLayout {
-    /** The link that is about to replace the name. */
+    /** The prefix of the link that is about to replace the name. */
     static final String NEXT = "next";
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionLayout.class);
+    private static final Pattern NEXT_LINK = Pattern.compile(NEXT + "(\\.\\d+)?");
     private static final String STATE = "banyan-state";
     private static final String DEPLOYMENT = "banyan-deployment";
     private static final Pattern OTHER_THAN_NEW_STATE =
@@ -211,9 +212,10 @@ public final class VersionLayout {
      */
     void deleteEmpty(boolean withState) throws IOException {
         for (Path directory : directories()) {
-            Path link = directory.resolve(NEXT);
-            if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {
-                Files.delete(link);
+            for (Path link : list(directory, named(NEXT_LINK))) {
+                if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {
+                    Files.delete(link);
+                }
             }
             if (withState && !Files.exists(directory.resolve(DEPLOYMENT))) {
                 Files.deleteIfExists(directory.resolve(STATE));

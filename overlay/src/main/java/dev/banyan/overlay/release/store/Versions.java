@@ -133,7 +133,7 @@ public final class Versions {
                 state.good());
     }
 
-    /** @throws StoreException if the version has been pruned */
+    /** Returns the version with this number, or throws {@link StoreException} if it has been pruned. */
     public StoredVersion get(int number) throws IOException {
         return numbered(all(), number);
     }
@@ -236,7 +236,8 @@ public final class Versions {
                 setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
             }
         }
-        Path link = parent.resolve(VersionLayout.NEXT);
+        // Nodes that share the receive directory switch to the same release together, each under its own number.
+        Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
         try {
