@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,11 @@ public final class CommandProcess implements AutoCloseable {
     /** The class path of the build under test. */
     public static final String THIS_BUILD = System.getProperty("java.class.path");
 
-    private static final String RELEASED_MAIN = "dev.banyan.bench.cli.Main";
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    /** The main class of the releases that have no server jar. */
+    private static final String EARLY_MAIN = "dev.banyan.bench.cli.Main";
 
     private static final List<String> QUICK_START = List.of(
             "-XX:+UseSerialGC",
@@ -46,12 +51,15 @@ public final class CommandProcess implements AutoCloseable {
     /** What runs the command of the build that has this class path. */
     public static ProcessBuilder from(String classPath, String... arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JAVA);
         command.addAll(QUICK_START);
         if (Runtime.version().feature() >= 24) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
-        command.addAll(List.of("-cp", classPath, classPath.equals(THIS_BUILD) ? Main.class.getName() : RELEASED_MAIN));
+        boolean current = classPath.equals(THIS_BUILD);
+        command.addAll(current ? TestClassArchive.options() : List.of("-cp", classPath));
+        boolean hasServerJar = current || Files.exists(Path.of(classPath.replace("*", "banyan-server-0.1.0.jar")));
+        command.add(hasServerJar ? Main.class.getName() : EARLY_MAIN);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
     }
