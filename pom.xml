@@ -46,13 +46,20 @@
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
     <!-- Most test JVMs end before the optimizing compiler pays off. -->
     <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
-    <!-- Only the profile "long" checks the format. -->
+    <!-- Only the profile "lint" checks the format. -->
     <banyan.format.phase>none</banyan.format.phase>
-    <banyan.long>false</banyan.long>
+    <!-- Only the profile "distribution" builds Javadoc and the packages. -->
+    <banyan.javadoc.phase>none</banyan.javadoc.phase>
+    <banyan.package-files.phase>none</banyan.package-files.phase>
+    <banyan.packages.phase>none</banyan.packages.phase>
+    <banyan.package-tests.phase>none</banyan.package-tests.phase>
+    <banyan.build.directory>target</banyan.build.directory>
+    <banyan.test.forks>2</banyan.test.forks>
     <banyan.test.quiet>true</banyan.test.quiet>
     <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
-    <!-- The tag of the tests that only the profile "long" runs. -->
-    <banyan.excluded.tests>long</banyan.excluded.tests>
+    <!-- The tags of the tests that only .ci/release runs. -->
+    <banyan.release.tests>extended | benchmark | measured</banyan.release.tests>
+    <banyan.excluded.tests>long | ${banyan.release.tests}</banyan.excluded.tests>
   </properties>
 
   <dependencyManagement>
@@ -283,6 +290,7 @@
   </dependencies>
 
   <build>
+    <directory>${banyan.build.directory}</directory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -403,16 +411,13 @@
           <!-- With the default metaspace size, class loading causes several full collections in each JVM. -->
           <argLine>${banyan.jvm.compiler} -XX:+UseSerialGC -XX:MetaspaceSize=256m ${banyan.jvm.args}</argLine>
           <excludedGroups>${banyan.excluded.tests}</excludedGroups>
-          <forkCount>2</forkCount>
+          <forkCount>${banyan.test.forks}</forkCount>
           <!-- Tests provoke warnings on purpose. Their output is in target/surefire-reports. -->
           <redirectTestOutputToFile>${banyan.test.quiet}</redirectTestOutputToFile>
           <!-- Outside the test resources, which other modules share, so that it does not hide the server's logback.xml. -->
           <additionalClasspathElements>
             <element>${banyan.test.logging}</element>
           </additionalClasspathElements>
-          <systemPropertyVariables>
-            <banyan.long>${banyan.long}</banyan.long>
-          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -529,10 +534,11 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
-                <phase>verify</phase>
+                <phase>${banyan.javadoc.phase}</phase>
                 <configuration>
                   <doclint>all,-missing</doclint>
                   <quiet>true</quiet>
+                  <additionalJOptions>-J-XX:TieredStopAtLevel=1,-J-XX:+UseSerialGC</additionalJOptions>
                   <notimestamp>true</notimestamp>
                 </configuration>
               </execution>
@@ -580,13 +586,33 @@
         <banyan.jvm.args>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</banyan.jvm.args>
       </properties>
     </profile>
-    <!-- Adds the slow tests, the full number of seeds and the static checks: mvn verify -Plong -->
+    <!-- Adds the slow tests. Modules add further runs, such as one on an older Netty. -->
     <profile>
       <id>long</id>
       <properties>
-        <banyan.excluded.tests>extended</banyan.excluded.tests>
-        <banyan.format.phase>verify</banyan.format.phase>
-        <banyan.long>true</banyan.long>
+        <banyan.excluded.tests>${banyan.release.tests}</banyan.excluded.tests>
+      </properties>
+    </profile>
+    <!-- Adds Javadoc, the archives and the Debian package. A build without tests is run for these, so it includes them. -->
+    <profile>
+      <id>distribution</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <banyan.javadoc.phase>verify</banyan.javadoc.phase>
+        <banyan.package-files.phase>prepare-package</banyan.package-files.phase>
+        <banyan.packages.phase>package</banyan.packages.phase>
+        <banyan.package-tests.phase>integration-test</banyan.package-tests.phase>
+      </properties>
+    </profile>
+    <!-- Adds the static checks: the formatter and Error Prone on all code, and NullAway on the main sources. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <banyan.format.phase>process-sources</banyan.format.phase>
       </properties>
       <build>
         <plugins>

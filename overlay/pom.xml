@@ -12,6 +12,8 @@
 
   <properties>
     <older-netty.tcnative.version>2.0.77.Final</older-netty.tcnative.version>
+    <!-- More JVMs than processors: these tests mostly wait for nodes. -->
+    <banyan.test.forks>4</banyan.test.forks>
   </properties>
 
   <dependencies>
@@ -153,31 +155,6 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <!-- What measures runs after all the rest. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>measured | ${banyan.excluded.tests}</excludedGroups>
-              <!-- More JVMs than processors: these tests mostly wait for nodes. -->
-              <forkCount>4</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>measured</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>measured</groups>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
@@ -196,6 +173,7 @@
                 </goals>
                 <configuration>
                   <groups>older-netty</groups>
+                  <reportNameSuffix>older-netty</reportNameSuffix>
                   <forkCount>1</forkCount>
                   <classpathDependencyExcludes>
                     <exclude>io.netty:netty-buffer</exclude>
@@ -242,7 +220,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the public API with that of the release whose jars are in -Dbanyan.former. -->
+    <!-- Compares the public API with that of each release; -Dbanyan.former is the output of .ci/former-build. -->
     <profile>
       <id>released-api</id>
       <activation>
@@ -255,8 +233,27 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
+            <configuration>
+              <newVersion>
+                <file>
+                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                </file>
+              </newVersion>
+              <parameter>
+                <includes>
+                  <include>dev.banyan.overlay</include>
+                </includes>
+                <!-- The packages below it are internal. -->
+                <includeExclusively>true</includeExclusively>
+                <onlyModified>true</onlyModified>
+                <postAnalysisScript>${project.basedir}/src/test/api/auto-closeable.groovy</postAnalysisScript>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
             <executions>
               <execution>
+                <id>api-of-9fd39a4</id>
                 <goals>
                   <goal>cmp</goal>
                 </goals>
@@ -264,25 +261,37 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${banyan.former}/banyan-overlay-0.1.0.jar</path>
+                      <path>${banyan.former}/9fd39a4/lib/banyan-overlay-0.1.0.jar</path>
                     </file>
                   </oldVersion>
-                  <newVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>api-of-00ab4d57</id>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <phase>verify</phase>
+                <configuration>
+                  <oldVersion>
                     <file>
-                      <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                      <path>${banyan.former}/00ab4d57/lib/banyan-overlay-0.1.0.jar</path>
                     </file>
-                  </newVersion>
-                  <parameter>
-                    <includes>
-                      <include>dev.banyan.overlay</include>
-                    </includes>
-                    <!-- The packages below it are internal. -->
-                    <includeExclusively>true</includeExclusively>
-                    <onlyModified>true</onlyModified>
-                    <postAnalysisScript>${project.basedir}/src/test/api/auto-closeable.groovy</postAnalysisScript>
-                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                  </parameter>
+                  </oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>api-of-6bb74226</id>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <phase>verify</phase>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${banyan.former}/6bb74226/lib/banyan-overlay-0.1.0.jar</path>
+                    </file>
+                  </oldVersion>
                 </configuration>
               </execution>
             </executions>

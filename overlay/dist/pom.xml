@@ -84,7 +84,7 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>integration-test</phase>
+            <phase>${banyan.package-tests.phase}</phase>
             <configuration>
               <groups>packages</groups>
             </configuration>
@@ -97,22 +97,10 @@
   <profiles>
     <profile>
       <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <!-- More JVMs than processors: the process tests spend minutes waiting for timeouts. -->
-                  <forkCount>3</forkCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <!-- More JVMs than processors: the process tests spend minutes waiting for timeouts. -->
+        <banyan.test.forks>3</banyan.test.forks>
+      </properties>
     </profile>
     <!-- Quick builds compile no tests. -->
     <profile>
@@ -156,7 +144,7 @@
                 <goals>
                   <goal>exec</goal>
                 </goals>
-                <phase>prepare-package</phase>
+                <phase>${banyan.package-files.phase}</phase>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <arguments>
@@ -188,7 +176,7 @@
                 <goals>
                   <goal>single</goal>
                 </goals>
-                <phase>package</phase>
+                <phase>${banyan.packages.phase}</phase>
                 <configuration>
                   <finalName>banyan-${project.version}</finalName>
                   <descriptors>
@@ -207,7 +195,7 @@
                 <goals>
                   <goal>jdeb</goal>
                 </goals>
-                <phase>package</phase>
+                <phase>${banyan.packages.phase}</phase>
                 <configuration>
                   <deb>${packages.directory}/banyan_[[version]]_all.deb</deb>
                   <controlDir>${project.basedir}/src/deb/control</controlDir>
@@ -356,7 +344,7 @@
                 <goals>
                   <goal>clean</goal>
                 </goals>
-                <phase>prepare-package</phase>
+                <phase>${banyan.package-files.phase}</phase>
                 <configuration>
                   <excludeDefaultDirectories>true</excludeDefaultDirectories>
                   <filesets>
@@ -377,7 +365,7 @@
                 <goals>
                   <goal>exec</goal>
                 </goals>
-                <phase>prepare-package</phase>
+                <phase>${banyan.package-files.phase}</phase>
                 <configuration>
                   <skip>${runtime.skip}</skip>
                   <executable>${java.home}/bin/jlink</executable>
@@ -404,7 +392,7 @@
                 <goals>
                   <goal>single</goal>
                 </goals>
-                <phase>package</phase>
+                <phase>${banyan.packages.phase}</phase>
                 <configuration>
                   <skipAssembly>${runtime.skip}</skipAssembly>
                   <finalName>banyan-${project.version}-linux-${os.arch}</finalName>

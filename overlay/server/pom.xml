@@ -15,6 +15,8 @@
     <!-- A program, not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- More JVMs than processors: these tests mostly wait for nodes and processes. -->
+    <banyan.test.forks>3</banyan.test.forks>
   </properties>
 
   <dependencies>
@@ -96,18 +98,6 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- More JVMs than processors: these tests mostly wait for nodes and processes. -->
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 
   <profiles>
     <!-- Quick builds compile no tests. -->

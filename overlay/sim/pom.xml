@@ -31,13 +31,6 @@
   </dependencies>
 
   <profiles>
-    <profile>
-      <id>long</id>
-      <properties>
-        <!-- With all seeds, the simulations run long enough for the optimizing compiler. -->
-        <banyan.jvm.compiler />
-      </properties>
-    </profile>
     <!-- Quick builds compile no tests. -->
     <profile>
       <id>shared-tests</id>

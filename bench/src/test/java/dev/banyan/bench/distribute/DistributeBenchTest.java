@@ -34,7 +34,7 @@ class DistributeBenchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("benchmark")
     void plainCopiesTakeTheTimeThatTheirLinksAllowAndTheNetworkIsGoneAfterwards() {
         DistributeOptions options = new DistributeOptions(
                 List.of(Contestant.STAR, Contestant.CHAIN),
@@ -77,7 +77,7 @@ class DistributeBenchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("benchmark")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
         DistributeOptions options = new DistributeOptions(
                 List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0, 1);

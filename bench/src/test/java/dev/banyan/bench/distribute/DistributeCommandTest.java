@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code banyan bench distribute} with Banyan itself, and what it says where it cannot make hosts. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a script takes the place of ip")
-@Tag("long")
+@Tag("benchmark")
 class DistributeCommandTest {
     private static final String NEEDS =
             "banyan: cannot create a network of 4 hosts, which requires root, ip and tc with tbf: ";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With hosts that are network namespaces; skipped where this user or this system cannot make them. */
-@Tag("long")
+@Tag("benchmark")
 class LinkCutTest {
     private static final int BYTES = 16 << 20;
     private static final BitRate RATE = new BitRate(40_000_000);

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceiveBenchTest {
     @Test
-    @Tag("long")
-    @Tag("extended")
+    @Tag("benchmark")
     void aNodeAndAPlainRelayBothPassAFileOnAndTheirTimesAreCompared() {
         ReceiveReport report = new ReceiveBench(new ReceiveOptions(1 << 20, 1, 0), DistributeBenchTest.SILENT).run();
         assertThat(report.banyan().cpuSecondsPerGb().median()).isPositive();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code banyan bench fleet} with a few nodes. */
-@Tag("long")
+@Tag("benchmark")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FleetRunTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);

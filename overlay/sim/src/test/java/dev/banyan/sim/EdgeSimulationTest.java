@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,9 +38,9 @@ class EdgeSimulationTest {
 
     /** Time and memory grow with the square of the number of members. */
     @Test
-    @EnabledIfSystemProperty(named = "banyan.members", matches = "\\d+")
+    @Tag("extended")
     void aLargeGroupRecoversInTheSameWay() {
-        EdgeFleet fleet = new EdgeFleet(Long.getLong("banyan.seed", 1), Integer.getInteger("banyan.members"));
+        EdgeFleet fleet = new EdgeFleet(Long.getLong("banyan.seed", 1), Integer.getInteger("banyan.members", 500));
         recover(fleet, Duration.ofMinutes(5), System.out::println);
     }
 

@@ -3,17 +3,14 @@ package dev.banyan.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** How long the root of a large group keeps the event loop, which also carries its streams and links. */
-@EnabledIfSystemProperty(
-        named = "banyan.turns",
-        matches = "[0-9]+",
-        disabledReason = "measures; see docs/internals/build.md")
+@Tag("measured")
 class RootTurnTest {
-    private static final int MEMBERS = Integer.getInteger("banyan.turns", 0);
+    private static final int MEMBERS = Integer.getInteger("banyan.turns", 10_000);
     private static final Duration LONGEST = Duration.ofMillis(5);
 
     /** As processor time of the thread. The first group only has the code compiled. */

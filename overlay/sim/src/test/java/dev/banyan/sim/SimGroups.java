@@ -34,8 +34,7 @@ final class SimGroups {
 
     /** Returns the seeds to run; see {@link Cases}. */
     static LongStream seeds(int full) {
-        Long only = Long.getLong("banyan.seed");
-        return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, Cases.seeds(full));
+        return Cases.seedStream(full);
     }
 
     /** How to run the calling test again with the simulation's seed alone. */
@@ -102,8 +101,8 @@ final class SimGroups {
     }
 
     private static String command(Class<?> test, long seed) {
-        return "mvn test -pl overlay -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + test.getSimpleName()
-                + " -Dbanyan.seed=" + seed;
+        return "mvn test -pl overlay/sim -am -Dbanyan.excluded.tests=none -Dsurefire.failIfNoSpecifiedTests=false -Dtest="
+                + test.getSimpleName() + " -Dbanyan.seed=" + seed;
     }
 
     static SimGroupSettings settings(int fanOut) {

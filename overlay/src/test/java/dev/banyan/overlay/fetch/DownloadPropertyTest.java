@@ -42,15 +42,14 @@ class DownloadPropertyTest {
     void everyDownloadIsABodyThatTheOriginWouldHaveServedAndShareableContentIsDownloadedOnce(@TempDir Path directory)
             throws IOException {
         ContentCache store = new ContentCache(directory, Long.MAX_VALUE);
-        long first = Long.getLong("banyan.seed", 1);
-        int count = Long.getLong("banyan.seed") == null ? Cases.count("banyan.downloads", SEQUENCES) : 1;
+        int[] seeds = Cases.seeds("banyan.downloads", SEQUENCES);
         int successes = 0;
-        for (long seed = first; seed < first + count; seed++) {
+        for (long seed : seeds) {
             OriginScenario scenario = new OriginScenario(seed, 50);
             successes += scenario.run(URI.create("http://127.0.0.1"), new OneCache(scenario, store));
             store.items().forEach(store::remove);
         }
-        assertThat(successes).isGreaterThanOrEqualTo(count);
+        assertThat(successes).isGreaterThanOrEqualTo(seeds.length);
     }
 
     private static final class OneCache implements OriginScenario.Downloader {

@@ -83,7 +83,6 @@ class PacedLinkTest {
         "400000000, 262144, 2",
         "800000000, 1048576, 1"
     })
-    @Tag("long")
     void keepsTheRateAndSharesItFairlyAndLeavesTreeLinksAlone(long bitsPerSecond, int chunkBytes, int threads) {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(chunkBytes).writeZero(chunkBytes);
@@ -177,7 +176,6 @@ class PacedLinkTest {
     }
 
     @Test
-    @Tag("long")
     void aLimitOfSomeLinksHoldsWithinThatOfTheNodeAndFollowsChanges() {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(65_536).writeZero(65_536);
@@ -222,7 +220,6 @@ class PacedLinkTest {
     }
 
     @Test
-    @Tag("long")
     void theLimitsOfTheNodeFollowChangesWhileLinksAreOpen() {
         List<Sink> sinks = new CopyOnWriteArrayList<>();
         ByteBuf chunk = Unpooled.directBuffer(65_536).writeZero(65_536);

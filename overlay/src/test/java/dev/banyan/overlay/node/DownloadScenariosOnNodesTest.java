@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,11 +38,11 @@ class DownloadScenariosOnNodesTest {
 
     @Test
     void everyDownloadIsABodyThatTheOriginWouldHaveServedAndShareableContentIsDownloadedOnce() throws Exception {
-        long first = Long.getLong("banyan.seed", 1);
-        int count = Long.getLong("banyan.seed") == null ? Cases.seeds(40) : 1;
+        int[] seeds = Cases.seeds(40);
         ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT);
         try (WebServer server = new WebServer().otherwise(this::answer);
                 Nodes nodes = new Nodes(directory)
+                        .withDefaultTimeouts()
                         .startAll(
                                 NAMES,
                                 settings -> settings.with(
@@ -50,7 +50,7 @@ class DownloadScenariosOnNodesTest {
                                         cache(settings.config().getString("banyan.name"))
                                                 .toString()))) {
             OriginScenario.Downloader downloader = new OnNodes(nodes.party("g"));
-            List<Callable<Integer>> sequences = LongStream.range(first, first + count)
+            List<Callable<Integer>> sequences = IntStream.of(seeds)
                     .<Callable<Integer>>mapToObj(seed -> () -> {
                         OriginScenario scenario = new OriginScenario(seed, 2);
                         running.put(scenario.name(), scenario);
@@ -61,7 +61,7 @@ class DownloadScenariosOnNodesTest {
             for (Future<Integer> sequence : threads.invokeAll(sequences)) {
                 successes += sequence.get();
             }
-            assertThat(successes).isGreaterThanOrEqualTo(count);
+            assertThat(successes).isGreaterThanOrEqualTo(seeds.length);
         } finally {
             threads.shutdownNow();
         }

@@ -43,7 +43,7 @@ class QuickLeaveTest {
 
     /** One measurement within the limit suffices, because a busy machine only adds time. */
     @Test
-    @Tag("long")
+    @Tag("measured")
     void anIdleMemberClosesQuickly() {
         try (Nodes nodes = new Nodes(directory)) {
             nodes.start("seed", settings -> settings);
@@ -59,6 +59,7 @@ class QuickLeaveTest {
     }
 
     @Test
+    @Tag("measured")
     void aNodeWhoseSeedsAreDownClosesQuickly() {
         List<String> seeds = List.of("127.0.0.1:" + FreePorts.next());
 

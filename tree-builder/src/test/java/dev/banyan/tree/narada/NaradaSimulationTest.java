@@ -9,26 +9,15 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NaradaSimulationTest {
     /** Fewer than of others: each member tells each neighbour of all members. */
-    private static final int SEEDS = Math.max(1, Cases.seeds(40) / 8);
+    private static final int[] SEEDS = Cases.seeds(5);
 
     private static void overSeeds(LongConsumer scenario) {
-        overSeeds(SEEDS, scenario);
-    }
-
-    private static void overSeeds(int count, LongConsumer scenario) {
-        LongStream.rangeClosed(1, count).forEach(seed -> {
-            try {
-                scenario.accept(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed=" + seed + ": " + e.getMessage(), e);
-            }
-        });
+        Cases.forEach(SEEDS, scenario::accept);
     }
 
     private static MeshWorld settled(long seed, int members) {
@@ -53,7 +42,7 @@ class NaradaSimulationTest {
     @Test
     @Tag("long")
     void aMeshOf128HasShortWaysOverFewLinks() {
-        overSeeds(Math.min(2, SEEDS), seed -> {
+        Cases.forEach(Cases.seeds(2), seed -> {
             MeshWorld world = settled(seed, 128);
             world.run(Duration.ofMinutes(5));
             world.settle(Duration.ofSeconds(10));

@@ -9,20 +9,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class NiceSimulationTest {
-    private static final int SEEDS = Cases.seeds(40);
-
     private static void overSeeds(LongConsumer scenario) {
-        LongStream.rangeClosed(1, SEEDS).forEach(seed -> {
-            try {
-                scenario.accept(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed=" + seed + ": " + e.getMessage(), e);
-            }
-        });
+        Cases.forEach(Cases.seeds(40), scenario::accept);
     }
 
     private static NiceWorld settled(long seed, int members) {

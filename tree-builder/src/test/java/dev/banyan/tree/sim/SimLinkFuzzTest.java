@@ -19,12 +19,10 @@ class SimLinkFuzzTest {
 
     @Test
     void linksKeepTheirPromisesUnderRandomFaults() {
-        Integer only = Integer.getInteger("banyan.seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? Cases.seeds(40) : only;
+        int[] seeds = Cases.seeds(40);
         long closed = 0;
         long received = 0;
-        for (long seed = first; seed <= last; seed++) {
+        for (long seed : seeds) {
             Run run = new Run(seed);
             run.play();
             closed += run.chatters.stream()
@@ -34,8 +32,8 @@ class SimLinkFuzzTest {
                     .mapToLong(chatter -> chatter.receivedCount)
                     .sum();
         }
-        assertThat(closed).as("links closed by faults").isGreaterThan(10 * (last - first + 1));
-        assertThat(received).as("messages").isGreaterThan(100 * (last - first + 1));
+        assertThat(closed).as("links closed by faults").isGreaterThan(10L * seeds.length);
+        assertThat(received).as("messages").isGreaterThan(100L * seeds.length);
     }
 
     private static final class Run {

@@ -71,7 +71,7 @@ class SimLinkTest {
 
     @Test
     void messagesArriveInOrderInSpiteOfJitterAndLoss() {
-        for (long seed = 1; seed <= Cases.seeds(40); seed++) {
+        for (long seed : Cases.seeds(40)) {
             ScriptedProcess from = new ScriptedProcess();
             ScriptedProcess to = ScriptedProcess.accepting();
             Simulation lossy = new Simulation(

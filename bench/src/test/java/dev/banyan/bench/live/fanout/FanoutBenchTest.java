@@ -42,7 +42,7 @@ class FanoutBenchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("benchmark")
     void measuresWhoIsThereAndTellsWhyTheOthersAreLeftOut() {
         // The systems that Banyan is compared with are no part of the build that tests run in.
         FanoutReport report = new FanoutBench(brief(Contestant.TCP_TREE, Contestant.NATS), watcher).run();

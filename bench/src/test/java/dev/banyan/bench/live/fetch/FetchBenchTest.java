@@ -27,7 +27,7 @@ class FetchBenchTest implements Watcher {
     }
 
     @Test
-    @Tag("long")
+    @Tag("benchmark")
     void measuresGetWithRealProcesses() {
         assumeTrue(FetchBenchOptions.Case.GET.missingPrograms().isEmpty());
         FetchReport report =
@@ -38,8 +38,7 @@ class FetchBenchTest implements Watcher {
     }
 
     @ParameterizedTest
-    @Tag("long")
-    @Tag("extended")
+    @Tag("benchmark")
     @EnumSource(names = "GET", mode = EnumSource.Mode.EXCLUDE)
     void measuresTheOtherCasesWithRealProcesses(FetchBenchOptions.Case one) {
         assumeTrue(one.missingPrograms().isEmpty());

@@ -32,8 +32,7 @@ class NodeBenchTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    @Tag("long")
-    @Tag("extended")
+    @Tag("benchmark")
     void tellsWhatANodeCostsAndNamesWhoIsLeftOut() {
         NodeReport report = new NodeBench(brief(1, Contestant.BANYAN, Contestant.JGROUPS), watcher).run();
 
@@ -56,8 +55,7 @@ class NodeBenchTest {
     }
 
     @Test
-    @Tag("long")
-    @Tag("extended")
+    @Tag("benchmark")
     void applicationsJoinEachOther() {
         NodeCosts embedded = new NodeBench(brief(2, Contestant.EMBEDDED), watcher)
                 .run()
@@ -69,8 +67,7 @@ class NodeBenchTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    @Tag("long")
-    @Tag("extended")
+    @Tag("benchmark")
     void anEdgeNodeJoinsACoreNodeThatIsNotMeasuredAndLoadsNoClusterClass() {
         NodeReport report = new NodeBench(brief(1, Contestant.EDGE), watcher).run();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("benchmark")
 class SharedCertificateTest {
     @Test
     void eachNodeThatItNamesProvesItselfByIt(@TempDir Path directory) {

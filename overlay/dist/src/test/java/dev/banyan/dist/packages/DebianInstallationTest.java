@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator of Debian installs the package and starts a node after one line of settings. Then come upgrade, removal, return and purge. */
 @Tag("packages")
-@Tag("long")
+@Tag("extended")
 @EnabledIf(value = "dev.banyan.dist.packages.CleanSystem#isPossible", disabledReason = "needs root and debootstrap")
 class DebianInstallationTest {
     private static final String INSTALL =

@@ -1,6 +1,5 @@
 package dev.banyan.dist.processes;
 
-import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -162,16 +161,17 @@ class NodeProcessesTest {
         assertThat(source.post(again + "/cancel", "").statusCode()).isEqualTo(200);
     }
 
-    /** A busy machine makes the move slower, never quicker: one within the bound shows that nothing else holds it up. */
     @Test
     void theChildrenOfAFrozenNodeMoveAwayAndItFinishesWhenItThaws() throws Exception {
-        long end = System.nanoTime() + SOON.toNanos();
-        Duration quickest = freeze("frozen-1.bin");
-        for (int more = 2; quickest.compareTo(MOVED_WITHIN) >= 0 && System.nanoTime() - end < 0; more++) {
-            Duration took = freeze("frozen-" + more + ".bin");
-            quickest = took.compareTo(quickest) < 0 ? took : quickest;
-        }
-        assertThat(quickest).as("time until all children have another parent").isLessThan(MOVED_WITHIN);
+        freeze("frozen-1.bin");
+    }
+
+    @Test
+    @Tag("measured")
+    void theChildrenOfAFrozenNodeMoveAwayQuickly() throws Exception {
+        assertThat(freeze("frozen-2.bin"))
+                .as("time until all children have another parent")
+                .isLessThan(MOVED_WITHIN);
     }
 
     /** Freezes a node in mid-transfer until all others have the file. @return the longest time that a child of it took to move away */

@@ -137,7 +137,14 @@ final class OldAndNewReleases {
         return ids;
     }
 
-    /** While a node of the former build runs. */
+    /** While a node of a release with deployments runs. */
+    void deployToBothBuilds() throws IOException {
+        assertThat(finished(deploy("mixed", "1")).path("succeeded").asBoolean()).isTrue();
+        fleet.without(first)
+                .forEach(node -> assertThat(node.received("mixed/version")).hasContent("1"));
+    }
+
+    /** While a node of a release without deployments runs. */
     void assertThatADeploymentIsRefused() throws IOException {
         assertThat(deploy("refused", "1").body()).contains("earlier release");
     }

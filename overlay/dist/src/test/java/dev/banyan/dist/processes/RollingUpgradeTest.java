@@ -11,18 +11,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of an earlier build get this one, one after the other. {@code -Dbanyan.former} names the directory with the earlier jars. */
+/** Nodes of a release are upgraded to this build, one after the other. {@code -Dbanyan.former} is the output of {@code .ci/former-build}. */
+@Tag("long")
 @EnabledIfSystemProperty(
         named = "banyan.former",
         matches = ".+",
-        disabledReason = "needs the build of .ci/former-build")
+        disabledReason = "needs the builds of .ci/former-build")
 class RollingUpgradeTest {
     private static final int NODES = Integer.getInteger("banyan.nodes", 3);
-    private static final String FORMER = System.getProperty("banyan.former") + "/*";
+    private static final String LATEST = classPathOf("6bb74226");
+
+    /** The release without edge nodes, deployments and revocations. */
+    private static final String FORMER = classPathOf("00ab4d57");
+
     private static final int FILE_BYTES = 20_000_000;
 
     /** The file takes ten minutes at this rate, so it is on its way during all restarts. */
@@ -31,11 +37,51 @@ class RollingUpgradeTest {
     @TempDir
     Path directory;
 
+    private static String classPathOf(String release) {
+        return System.getProperty("banyan.former") + "/" + release + "/lib/*";
+    }
+
     @Test
-    void filesTopicsAndReleasesGoOnWithoutLossWhileNodesAreUpgraded() throws Exception {
+    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromTheLatestRelease() throws Exception {
+        upgradeFrom(LATEST);
+    }
+
+    @Test
+    @Tag("extended")
+    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromTheReleaseBefore() throws Exception {
+        upgradeFrom(FORMER);
+    }
+
+    @Test
+    @Tag("extended")
+    void edgeNodesOfEitherBuildExchangeFilesThroughACoreNodeOfTheOther() throws Exception {
+        try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
+            fleet.node("n1").install(LATEST);
+            fleet.startAll();
+            NodeProcess current = edge("current", fleet.node("n1")).start();
+            NodeProcess released =
+                    edge("released", fleet.node("n2")).install(LATEST).start();
+            try {
+                List<NodeProcess> all = List.of(fleet.node("n1"), fleet.node("n2"), current, released);
+                all.forEach(node -> node.awaitTreeOf(all.size()));
+                for (NodeProcess source : List.of(current, released)) {
+                    Path file = fleet.randomFile("from-" + source.name, FILE_BYTES / 4);
+                    source.send(file);
+                    all.stream()
+                            .filter(node -> !node.equals(source))
+                            .forEach(node -> ProcessFleet.awaitFile(node, file));
+                }
+            } finally {
+                current.end();
+                released.end();
+            }
+        }
+    }
+
+    private void upgradeFrom(String release) throws Exception {
         String settings = "tree.fan-out = 2, link.threads = 1, " + OldAndNewReleases.hookSettings(directory, NODES);
         try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
-            fleet.all().forEach(node -> node.install(FORMER));
+            fleet.all().forEach(node -> node.install(release));
             List<NodeProcess> nodes = fleet.startAll().all();
             int half = (NODES + 1) / 2;
             OldAndNewReleases releases = new OldAndNewReleases(fleet, directory, nodes.get(NODES - 1), nodes.get(1));
@@ -45,7 +91,11 @@ class RollingUpgradeTest {
             releases.assertThatWhatWasStoredIsWhole();
             releases.releaseAndRollBackFromTheFormerBuild();
             releases.releaseAndRollBackFromThisBuild();
-            releases.assertThatADeploymentIsRefused();
+            if (release.equals(FORMER)) {
+                releases.assertThatADeploymentIsRefused();
+            } else {
+                releases.deployToBothBuilds();
+            }
             upgradeUnderLoad(fleet, nodes.get(1), nodes.subList(half, NODES));
             releases.rollForwardByAnIdOfTheFormerBuild();
             releases.deployOverWhatTheFormerBuildStored();
@@ -58,7 +108,7 @@ class RollingUpgradeTest {
             // The first seed, which would found the cluster.
             NodeProcess former = fleet.node("n1").install(FORMER);
             NodeProcess core = fleet.startAll().node("n2");
-            NodeProcess edge = startEdge(core);
+            NodeProcess edge = edge("edge", core).start();
             try {
                 awaitOutput(edge, "nodes of an earlier release: upgrade n1 at ");
                 await("the edge reports that it is not a member")
@@ -128,10 +178,7 @@ class RollingUpgradeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "banyan.idle-minutes",
-            matches = "[0-9]+",
-            disabledReason = "takes that many minutes")
+    @Tag("extended")
     void anIdleMixedClusterChangesNoParent() throws Exception {
         // Unlike other tests, with the default threshold for moving to a better parent.
         try (ProcessFleet fleet =
@@ -145,7 +192,7 @@ class RollingUpgradeTest {
                             movedSince(nodes, Instant.now().minusSeconds(30)).isEmpty());
 
             Instant since = Instant.now();
-            Duration idle = Duration.ofMinutes(Long.getLong("banyan.idle-minutes"));
+            Duration idle = Duration.ofMinutes(Long.getLong("banyan.idle-minutes", 1));
             // Not polled meanwhile, so that the nodes really are idle.
             await().pollDelay(idle).atMost(idle.plusMinutes(1)).until(() -> true);
 
@@ -161,13 +208,15 @@ class RollingUpgradeTest {
                 .toList();
     }
 
-    private NodeProcess startEdge(NodeProcess seed) throws IOException {
-        Path home = directory.resolve("edge");
-        return new NodeProcess("edge", home, """
-                banyan { name = edge, role = edge, edge-seeds = ["%s"], state-directory = "%s" }
+    private NodeProcess edge(String name, NodeProcess seed) throws IOException {
+        Path home = directory.resolve(name);
+        return new NodeProcess(name, home, """
+                banyan { name = %s, role = edge, edge-seeds = ["%s"], state-directory = "%s", bulk.receive-directory = "%s" }
                 """.formatted(
-                                seed.get("/v1/status").path("dataAddress").asText(), home.resolve("state")))
-                .start();
+                        name,
+                        seed.get("/v1/status").path("dataAddress").asText(),
+                        home.resolve("state"),
+                        home.resolve("received")));
     }
 
     private static void awaitOutput(NodeProcess node, String... texts) {

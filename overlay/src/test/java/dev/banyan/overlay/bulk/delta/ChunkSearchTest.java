@@ -111,7 +111,7 @@ class ChunkSearchTest {
     /** Compares with a search that tries all offsets. */
     @Test
     void allIsFoundThatASlowSearchFinds() {
-        for (int round = 0; round < Cases.seeds(20); round++) {
+        for (int round = 0; round < Cases.count("banyan.seeds", 20); round++) {
             byte[] earlier = bytes(20 * CHUNK + random.nextInt(CHUNK));
             byte[] now = earlier.clone();
             for (int change = 0; change < 6; change++) {

@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,29 +37,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class SitePlanTest {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    private static final int MEASUREMENTS_MAX = 5;
     private static final NodeId SOURCE = id(0);
     private static final List<String> SITES =
             List.of("eu/a", "eu/b", "eu", "us/a", "us/b", "us/c", "asia/a", "asia/b", "");
 
     private final SortedMap<NodeId, RosterMember> roster = new TreeMap<>();
-    private final StripePlanner planner = newPlanner();
+    private final StripePlanner planner = new StripePlanner(
+            new TransferHeader(
+                    new TransferId(SOURCE.name(), SOURCE.incarnation(), 1),
+                    SOURCE,
+                    "file",
+                    1 << 30,
+                    FileMetadata.UNKNOWN,
+                    1 << 20,
+                    4,
+                    RecipientSet.ALL,
+                    TransferKind.File.UNORDERED),
+            64);
     private long epoch;
-
-    private static StripePlanner newPlanner() {
-        return new StripePlanner(
-                new TransferHeader(
-                        new TransferId(SOURCE.name(), SOURCE.incarnation(), 1),
-                        SOURCE,
-                        "file",
-                        1 << 30,
-                        FileMetadata.UNKNOWN,
-                        1 << 20,
-                        4,
-                        RecipientSet.ALL,
-                        TransferKind.File.UNORDERED),
-                64);
-    }
 
     private static NodeId id(int index) {
         return new NodeId("m" + index, 1_766_000_000_000L + index, "host-" + index + ":7351");
@@ -213,27 +209,33 @@ class SitePlanTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Cases.seeds(80));
+        return Cases.seedStream(80);
+    }
+
+    private PlanJob jobForTenThousand() {
+        IntStream.range(0, 10_000).forEach(i -> add(i, SITES.get((int) Math.sqrt(i % 81)), 4));
+        PlanJob job = new PlanJob(planner, roster, new StripePlan.Version(1, SOURCE), Long.MAX_VALUE);
+        job.divide(node -> false);
+        return job;
     }
 
     @Test
-    void tenThousandMembersArePlannedAndDividedWithinASecond(TestReporter reporter) {
-        IntStream.range(0, 10_000).forEach(i -> add(i, SITES.get((int) Math.sqrt(i % 81)), 4));
-        Duration limit = Duration.ofSeconds(1);
-        int measurements = 0;
-        PlanJob job;
-        Duration cpu;
-        // A busy machine inflates CPU time too, so one measurement within the limit is sufficient.
-        do {
-            job = new PlanJob(newPlanner(), roster, new StripePlan.Version(1, SOURCE), Long.MAX_VALUE);
-            job.divide(node -> false);
-            long began = THREADS.getCurrentThreadCpuTime();
-            job.run();
-            cpu = Duration.ofNanos(THREADS.getCurrentThreadCpuTime() - began);
-        } while (cpu.compareTo(limit) >= 0 && ++measurements < MEASUREMENTS_MAX);
+    @Tag("measured")
+    void theFirstPlanForTenThousandMembersTakesLessThanASecond(TestReporter reporter) {
+        PlanJob job = jobForTenThousand();
+        long began = THREADS.getCurrentThreadCpuTime();
+        job.run();
+        Duration cpu = Duration.ofNanos(THREADS.getCurrentThreadCpuTime() - began);
 
         reporter.publishEntry("CPU time of the first plan for 10,000 members", cpu.toMillis() + " ms");
-        assertThat(cpu).isLessThan(limit);
+        assertThat(cpu).isLessThan(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void tenThousandMembersArePlannedAndDivided() {
+        PlanJob job = jobForTenThousand();
+        job.run();
+
         assertSound(job.plan().orElseThrow(), Set.of());
         assertThat(job.routes()).hasSize(10_000).allMatch(route -> route.peers().count() <= 16);
         assertThat(Arrays.stream(loads(job.plan().orElseThrow())).max().orElseThrow())

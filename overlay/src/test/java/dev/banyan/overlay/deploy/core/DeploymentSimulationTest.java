@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeploymentSimulationTest {
-    private static final int SEEDS = Cases.count("banyan.deployments", 10_000);
+    private static final int[] SEEDS = Cases.seeds("banyan.deployments", 10_000);
 
     private static Strategy strategy(int canary, int batch) {
         return new Strategy(
@@ -48,7 +48,7 @@ class DeploymentSimulationTest {
     @Tag("long")
     void allTargetsConvergeAfterCrashesPartitionsAndCompetingCommands() {
         int deployed = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             try {
                 DeploymentSimulation world = seed % 2 == 0 ? deployed(seed, 7) : new DeploymentSimulation(seed, 5);
                 for (int step = 0; step < 24; step++) {
@@ -61,12 +61,12 @@ class DeploymentSimulationTest {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        assertThat(deployed).as("runs that end with a deployed version").isGreaterThan(SEEDS / 2);
+        assertThat(deployed).as("runs that end with a deployed version").isGreaterThan(SEEDS.length / 2);
     }
 
     @Test
     void aBadVersionReachesOnlyTheCanary() {
-        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+        for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 12);
             world.deploy(world.members.get(0), "bad", strategy(1, 3), false);
             world.run(Duration.ofMinutes(2));
@@ -80,7 +80,7 @@ class DeploymentSimulationTest {
 
     @Test
     void aResumedRolloutSkipsNoMemberAndRepeatsNoHook() {
-        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+        for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 10);
             SimulatedMember successor = world.members.get(1);
             world.deploy(world.members.get(0), "good-new", strategy(1, 2), false);
@@ -134,7 +134,7 @@ class DeploymentSimulationTest {
 
     @Test
     void membersThatReturnTogetherCatchUpInBatches() {
-        for (int seed = 0; seed < Cases.seeds(80); seed++) {
+        for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 14);
             List<SimulatedMember> late = world.members.subList(8, 14);
             late.forEach(SimulatedMember::crash);

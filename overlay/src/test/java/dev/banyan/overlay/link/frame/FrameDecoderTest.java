@@ -21,7 +21,7 @@ class FrameDecoderTest {
     private static final LinkSettings SETTINGS = TestLinks.settings("");
     private static final FrameRules TREE = FrameRules.open(new LinkKind.Tree(1), SETTINGS);
     private static final FrameRules BULK = FrameRules.open(new LinkKind.Bulk("t"), SETTINGS);
-    private static final int SEEDS = Cases.seeds(40);
+    private static final int SEEDS = Cases.count("banyan.seeds", 40);
 
     private final List<Frame> frames = new ArrayList<>();
     private final List<LinkReason> faults = new ArrayList<>();

@@ -280,7 +280,7 @@ class DowningTest {
 
     @Test
     void ofTwoPartsExactlyOneStaysAndStaysWhole() {
-        for (int seed = 1; seed <= Cases.seeds(500); seed++) {
+        for (int seed : Cases.seeds(500)) {
             SplittableRandom random = new SplittableRandom(seed);
             Set<String> one = new TreeSet<>(Set.of("b"));
             Set<String> other = new TreeSet<>(Set.of("c"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the shipped cores on links that deliver in a seeded random order, break and come back. */
 class RecordSimulationTest {
-    private static final int SEEDS = Cases.seeds(200);
+    private static final int[] SEEDS = Cases.seeds(200);
     private static final String AUTHORITY = RecordId.AUTHORITY + "ca";
     private static final String REVOKED = "revoked/";
     private static final byte[] SIGNED = {1};
@@ -33,7 +33,7 @@ class RecordSimulationTest {
 
     @Test
     void allNodesConvergeThroughBrokenLinksAndRestarts() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Network network = new Network(seed, 8);
             Map<RecordId, DurableRecord> newest = new TreeMap<>();
             for (int step = 0; step < 150; step++) {
@@ -100,7 +100,7 @@ class RecordSimulationTest {
 
     @Test
     void aRevocationVoidsLaterRecordsEverywhereAndRestoresTheEarlierOnes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Network network = new Network(seed, 6);
             DurableRecord before = record("thief", "release", 1, "good");
             network.nodes.get(0).core.write(before);
@@ -122,7 +122,7 @@ class RecordSimulationTest {
 
     @Test
     void aPeerConfirmsARecordOnlyAfterStoringIt() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Network network = new Network(seed, 2);
             Node sender = network.nodes.get(0);
             Node peer = network.nodes.get(1);

@@ -7,18 +7,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReleaseSimulationTest {
-    private static final int SEQUENCES = Cases.count("banyan.releases", 10_000);
+    private static final int[] SEEDS = Cases.seeds("banyan.releases", 10_000);
 
     @Test
     void whatCommandsReportEqualsWhatMembersHave() {
         ReleaseSimulation.Counts counts = new ReleaseSimulation.Counts();
 
-        for (long seed = 0; seed < SEQUENCES; seed++) {
+        for (long seed : SEEDS) {
             new ReleaseSimulation(seed, counts).run();
         }
 
         assertThat(List.of(counts.superseded, counts.repeated, counts.rollbacks, counts.supplied, counts.pruned))
                 .as("how often each kind of event occurred")
-                .allMatch(count -> count > SEQUENCES / 10);
+                .allMatch(count -> count > SEEDS.length / 10);
     }
 }

@@ -181,7 +181,7 @@ class IgnoreRulesTest {
     /** More with {@code -Dbanyan.seeds=100}. */
     @Test
     void takesWhatGitTakes() throws Exception {
-        for (int seed = 0; seed < Cases.seeds(3); seed++) {
+        for (int seed : Cases.seeds(3)) {
             Random random = new Random(seed);
             Path root = Files.createDirectory(temp.resolve("seed" + seed));
             assumeTrue(run(root, "git", "init", "-q").isEmpty(), "there is no git");

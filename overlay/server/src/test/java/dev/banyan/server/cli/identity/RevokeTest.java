@@ -89,11 +89,24 @@ class RevokeTest {
         return heard;
     }
 
-    /** The issuer is in another group, so the thief is the only connection between the source and the leaf. */
     @ParameterizedTest
     @CsvSource({"edge, false", "core, false", "edge, true", "core, true"})
     @Tag("long")
     void aRelayIsCutOffDuringATransferAndATopicAndItsChildrenLoseNothing(String role, boolean isRoot) throws Exception {
+        revokeARelayUnderLoad(role, isRoot);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"edge, false", "core, false", "edge, true", "core, true"})
+    @Tag("measured")
+    void aRelayIsCutOffWithinFiveSeconds(String role, boolean isRoot) throws Exception {
+        assertThat(revokeARelayUnderLoad(role, isRoot)).isLessThan(CUT_OFF);
+    }
+
+    /**
+     * Returns how long the command took. The issuer is in another group, so the thief is the only connection between the source and the leaf.
+     */
+    private Duration revokeARelayUnderLoad(String role, boolean isRoot) throws Exception {
         cluster.init();
         String token = cluster.token();
         cluster.join(role.equals("core") ? cluster.token("--core") : token, "thief")
@@ -127,7 +140,7 @@ class RevokeTest {
         assertThat(cluster.at("issuer", "revoke", "thief").succeeds().out())
                 .contains("confirmed by this node and 2 others");
         long firstAfter = published.get();
-        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(CUT_OFF);
+        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
         transfer.limit(0);
         thief.send(Files.writeString(directory.resolve("malware"), "x"));
 
@@ -143,6 +156,7 @@ class RevokeTest {
         assertThat(cluster.directory("thief").resolve("received/data")).doesNotExist();
         assertThat(Stream.of(leaf, source).flatMap(group -> group.transfers().stream()))
                 .noneMatch(status -> status.source().equals("thief"));
+        return took;
     }
 
     @Test

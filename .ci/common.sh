@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# Functions of .ci/run and .ci/release. They run in the root of the checkout.
+
+# The default collector takes CPU time that the compiler and the tests need.
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC}
+
+kubernetes=${XDG_CACHE_HOME:-$HOME/.cache}/banyan/kubernetes
+PATH=$PATH:/usr/sbin:/sbin:$kubernetes/bin
+
+step() {
+    echo "== $*"
+    "$@"
+}
+
+# Installs the Debian packages of the programs that are missing. Each argument is PROGRAM or PROGRAM:PACKAGE.
+install_programs() {
+    local program missing=()
+    for program; do
+        command -v "${program%:*}" >/dev/null || missing+=("${program#*:}")
+    done
+    ((${#missing[@]})) || return 0
+    if ((EUID)) || ! command -v apt-get >/dev/null; then
+        echo "ci: missing ${missing[*]}; install them, or run this script as root on Debian" >&2
+        return 1
+    fi
+    apt-get update
+    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
+}
+
+install_build_tools() {
+    install_programs javac:openjdk-17-jdk-headless mvn:maven git
+}
+
+install_test_tools() {
+    install_programs docker-registry skopeo ctr:containerd tinyproxy:tinyproxy-bin getfattr:attr getfacl:acl getcap:libcap2-bin \
+        nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap
+    # Debian does not package the API server for the test of the Helm chart.
+    if ! command -v kube-apiserver >/dev/null; then
+        if ! command -v micromamba >/dev/null; then
+            echo "ci: missing kube-apiserver; install it with etcd, kubectl and helm, or install micromamba" >&2
+            return 1
+        fi
+        micromamba create -y -q -p "$kubernetes" -c conda-forge etcd kubernetes-server kubernetes-client kubernetes-helm
+    fi
+}
+
+# Installs the tools and builds the releases. Sets $former to the Maven option that names their directory.
+prepare() {
+    install_build_tools
+    install_test_tools &
+    local installation=$!
+    former=-Dbanyan.former=$(.ci/former-build)
+    wait "$installation"
+}
+
+# Runs "mvn verify" with the given options, and fails if a test failed or was skipped without an entry in .ci/allowed-skips.
+# The first argument names the run; the durations of its test classes are written to target/banyan/test-times/NAME.tsv.
+run_tests() {
+    local name=$1 status=0
+    shift
+    rm -rf ./*/target/surefire-reports overlay/*/target/surefire-reports
+    step mvn -B -ntp --fail-at-end verify "$@" || status=$?
+    java overlay/dist/src/test/java/dev/banyan/dist/ci/TestReports.java "$name" "$@" || status=$?
+    return "$status"
+}
