@@ -48,8 +48,7 @@ public final class PackageFiles {
         CommandLine commandLine = Main.commandLine(discarded, new Main());
         // The script is sourced, not executed.
         Files.writeString(
-                directory.resolve("banyan"),
-                CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
+                directory.resolve("banyan"), CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
         compress(directory.resolve("banyan.1.gz"), ManualPage.of(commandLine, BuildVersion.get()));
         compress(directory.resolve("changelog.gz"), changelog(Instant.parse(args[1]), args[2]));
         Files.writeString(directory.resolve("build"), buildName(System.getProperty("java.class.path")) + "\n");

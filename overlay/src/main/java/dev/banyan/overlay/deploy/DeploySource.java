@@ -138,8 +138,7 @@ final class DeploySource implements Closeable {
      *
      * @param self this node
      */
-    Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
-            throws IOException {
+    Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self) throws IOException {
         DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
         if (deployed.holds(new VersionId(scanned.header().version(), ""))) {
             Content content = identify();

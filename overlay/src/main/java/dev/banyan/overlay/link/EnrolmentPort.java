@@ -1,6 +1,7 @@
 package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.link.frame.FrameTypes;
 import io.netty.handler.ssl.SslContext;
 import java.util.concurrent.CompletionStage;
 

@@ -117,7 +117,11 @@ final class NodeStartup {
             DeploymentRecords deployments) {
         FetchResources origins = new FetchResources(settings.origin(), settings.name());
         ReceivedDirectories directories = new ReceivedDirectories(
-                settings.bulk().receiveOwners(), FileOpener.SYSTEM, InstantSource.system(), disk::offer, DeploymentFile::pinnedIds);
+                settings.bulk().receiveOwners(),
+                FileOpener.SYSTEM,
+                InstantSource.system(),
+                disk::offer,
+                DeploymentFile::pinnedIds);
         settings.group()
                 .receiveDirectory()
                 .filter(Files::isDirectory)

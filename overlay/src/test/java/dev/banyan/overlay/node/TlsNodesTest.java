@@ -116,7 +116,8 @@ class TlsNodesTest {
         List<String> names = List.of("a", "b", "c");
         Map<String, Map<String, Object>> files = new TreeMap<>();
         try (Nodes nodes = new Nodes(directory).withDefaultTimeouts()) {
- for (String name : names) { files.put(name, old.issue(name));
+            for (String name : names) {
+                files.put(name, old.issue(name));
                 Path trusted = Files.copy(old.trusted(), directory.resolve(name + ".trusted"));
                 files.get(name).put("trusted", trusted.toString());
                 nodes.start(name, with(files.get(name)));

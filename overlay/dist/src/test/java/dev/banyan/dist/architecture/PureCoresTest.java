@@ -83,7 +83,8 @@ class PureCoresTest {
     private static final DescribedPredicate<JavaClass> CORE_TYPES = resideInAnyPackage(CORE_PACKAGES)
             // Asks the codecs on behalf of the simulator, which does not know it.
             .and(DescribedPredicate.not(nameMatching("dev\\.banyan\\.sim\\.CodecSizes")))
-            .or(nameMatching("dev\\.banyan\\.overlay\\.link\\.(LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
+            .or(nameMatching(
+                    "dev\\.banyan\\.overlay\\.link\\.(LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
             .or(nameMatching(
                     "dev\\.banyan\\.overlay\\.live\\.(LiveFrameSize|FrameWriter|FrameOut|FrameKinds)(\\$.*)?"));
 

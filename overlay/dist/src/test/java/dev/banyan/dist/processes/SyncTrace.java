@@ -13,8 +13,7 @@ import java.util.regex.Pattern;
 
 /** Records the renames and syncs of processes with strace, in one file per thread. */
 record SyncTrace(Path directory) {
-    private static final Pattern CALL =
-            Pattern.compile("(fsync|rename|symlink|p?write)\\w*\\((.*)\\) += \\d+");
+    private static final Pattern CALL = Pattern.compile("(fsync|rename|symlink|p?write)\\w*\\((.*)\\) += \\d+");
     private static final Pattern NAME = Pattern.compile("\"([^\"]*)\"");
     private static final Pattern DESCRIPTOR = Pattern.compile("<([^>]*)>");
 
@@ -60,7 +59,8 @@ record SyncTrace(Path directory) {
         Set<Path> synced = new HashSet<>();
         Set<Path> links = new HashSet<>();
         boolean awaitsSync = false;
-        for (Matcher call : lines.stream().map(CALL::matcher).filter(Matcher::matches).toList()) {
+        for (Matcher call :
+                lines.stream().map(CALL::matcher).filter(Matcher::matches).toList()) {
             switch (call.group(1)) {
                 case "fsync" -> {
                     Path path = argument(call, DESCRIPTOR, 0);

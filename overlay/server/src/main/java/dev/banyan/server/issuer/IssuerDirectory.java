@@ -160,7 +160,8 @@ public record IssuerDirectory(Path path) {
 
     /** Returns whether the token existed. */
     public boolean deleteToken(String id) throws IOException {
-        boolean deleted = TOKEN_ID.matcher(id).matches() && AtomicFile.at(file("tokens", id)).delete();
+        boolean deleted = TOKEN_ID.matcher(id).matches()
+                && AtomicFile.at(file("tokens", id)).delete();
         if (deleted) {
             Files.deleteIfExists(file("uses", id));
         }

@@ -225,7 +225,7 @@ final class CacheLookup {
         } else if (neighbourhood.role(askedBy) != null) {
             neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number.orElseThrow()));
         }
-        }
+    }
 
     private static void report(String key, Lookup lookup, List<Result> results) {
         if (!lookup.reported || lookup.nearest.isPresent()) {

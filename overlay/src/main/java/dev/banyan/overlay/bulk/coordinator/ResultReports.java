@@ -1,6 +1,5 @@
 package dev.banyan.overlay.bulk.coordinator;
 
-import java.util.function.ObjLongConsumer;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.tree.protocol.NodeId;
@@ -8,8 +7,8 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The results of one transfer on their way through this node: what it says of itself and what its neighbours have told is gathered for a

@@ -310,7 +310,10 @@ final class TransferRecord {
     void tellResults(long nowNanos) {
         Optional<NodeId> to = towardsSource();
         results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
-        results.sendDueSum(to, nowNanos, (peer, bytes) -> neighbourhood.tell(peer, new TransferMessage.Progress(header.id(), bytes)));
+        results.sendDueSum(
+                to,
+                nowNanos,
+                (peer, bytes) -> neighbourhood.tell(peer, new TransferMessage.Progress(header.id(), bytes)));
     }
 
     /** A neighbour tells results. */

@@ -200,7 +200,9 @@ final class Pulls {
             boolean gives = link.offers(index) || mayBring(link, index);
             if (!gives
                     || !link.isUsable()
-                    || endGame.isLate(index, link.number) || isLeftToUpstream(index, link) || !state.border.allows(state.stripeOf(index), link)) {
+                    || endGame.isLate(index, link.number)
+                    || isLeftToUpstream(index, link)
+                    || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.number == lastTried || link.wrong.get(index)) {

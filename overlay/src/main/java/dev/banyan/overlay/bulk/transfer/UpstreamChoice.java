@@ -80,7 +80,9 @@ final class UpstreamChoice {
     /** Sets the approximate number of recipients. */
     void recipients(int count) {
         int patiences = Math.min(GRACE_PATIENCES_MAX, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_PATIENCE);
-        long patienceNanos = state.header.isPlanned() && count > 1 ? state.settings.planPatience().toNanos() : 0;
+        long patienceNanos = state.header.isPlanned() && count > 1
+                ? state.settings.planPatience().toNanos()
+                : 0;
         graceNanos = patiences * patienceNanos;
         busyGraceNanos = Math.max(patiences, BUSY_GRACE_PATIENCES) * patienceNanos;
     }

@@ -101,6 +101,7 @@ public final class GroupCore {
     private final TransferEffects transferEffects;
     /** What one part has to say to another: told when the part at hand has come to its end. */
     private final ArrayDeque<Runnable> later = new ArrayDeque<>();
+
     private final RosterBatch rosterBatch = new RosterBatch(this::membersAttached, this::membersDetached);
 
     private @Nullable LiveFeed streams;

@@ -39,7 +39,8 @@ public final class HandshakeCodec {
      *
      * @param versions what the acceptor speaks
      */
-    public record Refused(LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
+    public record Refused(
+            LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
 
     public static byte[] encode(Hello hello) {
         Map<String, Object> map = new LinkedHashMap<>();

@@ -93,7 +93,8 @@ public final class DirectoryContent implements SourceContent {
      * @param manifest is closed with this, or if this fails
      * @param contentBytes of all files together
      */
-    public static DirectoryContent of(Path root, FileChannel manifest, long contentBytes, FileOpener opener, Keeping keeping)
+    public static DirectoryContent of(
+            Path root, FileChannel manifest, long contentBytes, FileOpener opener, Keeping keeping)
             throws StoreException {
         try {
             ManifestIndex index = ManifestIndex.of(bytesOf(manifest), manifest.size(), contentBytes);

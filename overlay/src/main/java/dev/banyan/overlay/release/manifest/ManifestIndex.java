@@ -53,7 +53,8 @@ public final class ManifestIndex {
      * @param contentBytes of all files together
      * @throws StoreException if it breaks the {@link ManifestRules}, or the files have another number of bytes
      */
-    public static ManifestIndex of(ManifestReader.Bytes manifest, long manifestBytes, long contentBytes) throws IOException {
+    public static ManifestIndex of(ManifestReader.Bytes manifest, long manifestBytes, long contentBytes)
+            throws IOException {
         long[] manifestPositions = new long[16];
         long[] contentPositions = new long[16];
         int count = 0;

@@ -70,7 +70,7 @@ public final class ManifestReader {
         return nextContentAt;
     }
 
-    /** @throws StoreException if there is none */
+    /** Returns the next entry, or throws {@link StoreException} if there is none. */
     public ManifestEntry next() throws IOException {
         ManifestEntry.Kind kind = kind(readByte());
         int shared = (int) number(previous.length(), "shared length");

@@ -59,7 +59,8 @@ public final class ReceivedDirectories implements DirectoryStore {
      * @param clock wall clock, as that of the file system
      * @param disk prunes previous versions; may refuse
      */
-    public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk, Pins pins) {
+    public ReceivedDirectories(
+            boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk, Pins pins) {
         this(ownersAllowed, opener, clock, new Pruning(clock, disk, pins), new Reservations(), activation -> {});
     }
 

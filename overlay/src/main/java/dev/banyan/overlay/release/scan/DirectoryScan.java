@@ -95,7 +95,8 @@ public final class DirectoryScan {
      * @param manifest an empty file
      * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if something changed while it was read
      */
-    public static Found of(Path root, Selection selection, boolean withOwners, FileChannel manifest) throws StoreException {
+    public static Found of(Path root, Selection selection, boolean withOwners, FileChannel manifest)
+            throws StoreException {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(root, withOwners, writer);
         try {

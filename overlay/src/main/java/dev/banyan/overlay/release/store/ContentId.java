@@ -22,7 +22,11 @@ public final class ContentId {
 
     private final MessageDigest digest = Sha256.create();
 
-    /** @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the manifest */
+    /**
+     * Computes the content ID of a stored version.
+     *
+     * @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the manifest
+     */
     public static String of(StoredVersion version, FileOpener opener) throws IOException {
         DirectoryContent content = version.open(opener);
         try {

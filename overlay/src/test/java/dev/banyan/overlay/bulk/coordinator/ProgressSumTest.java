@@ -19,7 +19,8 @@ class ProgressSumTest {
 
     private List<String> sentAt(long millis, NodeId towardsSource) {
         List<String> sent = new ArrayList<>();
-        sum.sendDue(Optional.of(towardsSource), millis * 1_000_000, (peer, bytes) -> sent.add(peer.name() + " " + bytes));
+        sum.sendDue(
+                Optional.of(towardsSource), millis * 1_000_000, (peer, bytes) -> sent.add(peer.name() + " " + bytes));
         return sent;
     }
 

@@ -320,8 +320,12 @@ class StripedCoreTest {
 
     /** One of eight recipients, a neighbour of the source, which has received one chunk of stripe 1 from its planned parent. */
     private static CoreProbe belowARelay() {
-        CoreProbe neighbour = CoreProbe.oneOf(8, 2).open(UP, "s", LinkRole.PARENT, ALL).pages(UP);
-        return neighbour.open(OTHER, "x", LinkRole.PARENT, ALL).planned("s", "x").take(OTHER, 1);
+        CoreProbe neighbour =
+                CoreProbe.oneOf(8, 2).open(UP, "s", LinkRole.PARENT, ALL).pages(UP);
+        return neighbour
+                .open(OTHER, "x", LinkRole.PARENT, ALL)
+                .planned("s", "x")
+                .take(OTHER, 1);
     }
 
     @Test
@@ -329,7 +333,8 @@ class StripedCoreTest {
         CoreProbe neighbour = CoreProbe.oneOf(8, 2).open(UP, "s", LinkRole.PARENT, ALL);
 
         assertThat(neighbour.after(5 * PATIENCE_MILLIS).upstreamLink(1)).isEmpty();
-        assertThat(neighbour.planned("s", "x").after(5 * PATIENCE_MILLIS).upstreamLink(1)).isEmpty();
+        assertThat(neighbour.planned("s", "x").after(5 * PATIENCE_MILLIS).upstreamLink(1))
+                .isEmpty();
         assertThat(neighbour.after(5 * PATIENCE_MILLIS).upstreamLink(1)).hasValue(UP);
     }
 
