@@ -59,7 +59,8 @@
     <banyan.test.logging>${project.basedir}/src/test/logging</banyan.test.logging>
     <!-- The tags of the tests that only .ci/release runs. -->
     <banyan.release.tests>extended | benchmark | measured</banyan.release.tests>
-    <banyan.excluded.tests>long | ${banyan.release.tests}</banyan.excluded.tests>
+    <!-- A test tagged "smoke" runs although its class is tagged "long". -->
+    <banyan.excluded.tests>(long &amp; !smoke) | ${banyan.release.tests}</banyan.excluded.tests>
   </properties>
 
   <dependencyManagement>

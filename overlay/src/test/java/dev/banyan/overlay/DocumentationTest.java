@@ -43,6 +43,7 @@ class DocumentationTest {
 
     @ParameterizedTest
     @MethodSource("pages")
+    @Tag("long")
     void everyPieceOfJavaCompiles(Path page) throws IOException {
         for (String code : javaIn(page)) {
             String unit = code.startsWith("import ")

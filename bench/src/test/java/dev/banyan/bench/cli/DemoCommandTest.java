@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
+@Tag("long")
 class DemoCommandTest {
     @TempDir
     private Path temporary;
@@ -36,6 +38,7 @@ class DemoCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void theStoryAndItsVerdictGoToStdoutAndTheProgressToStderr() {
         assertThat(run("--nodes", "6", "--kill", "1", "--fan-out", "2")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).contains(": killing ", "re-attached to", "└─ ", "5 of 5 survivors have the file");

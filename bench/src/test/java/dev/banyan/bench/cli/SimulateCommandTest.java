@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,6 +173,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void afterTheChurnThoseWhoStayedAreWhole() throws Exception {
         JsonNode json = figures("--scenario", "churn", "--members", "90", "--heartbeat", "1s");
 
@@ -211,6 +213,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("long")
     void allOfAJoinStormGetIn() throws Exception {
         JsonNode json = figures("--scenario", "join-storm", "--members", "200");
         assertThat(json.get("joined").intValue()).isEqualTo(200);

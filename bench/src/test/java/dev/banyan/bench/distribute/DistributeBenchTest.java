@@ -64,6 +64,7 @@ class DistributeBenchTest {
     }
 
     @Test
+    @Tag("benchmark")
     void bitTorrentPeersGetTheFileFromEachOther() {
         assumeTrue(SwarmPart.isInstalled(), "aria2c is on the PATH");
         DistributeOptions options = new DistributeOptions(

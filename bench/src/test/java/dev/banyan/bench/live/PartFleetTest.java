@@ -11,8 +11,10 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class PartFleetTest {
     private static final List<String> SMALL = List.of("-Xmx32m", "-XX:TieredStopAtLevel=1");
 

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameRunTest {
@@ -55,6 +56,7 @@ class SameSeedSameRunTest {
 
     /** Another process has other identity hashes, and so another order of whatever goes by them. */
     @Test
+    @Tag("long")
     void anotherJvmGivesTheSameRun() throws IOException, InterruptedException {
         Process java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

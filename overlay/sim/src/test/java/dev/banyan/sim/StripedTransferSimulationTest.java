@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -164,6 +165,7 @@ class StripedTransferSimulationTest {
 
     /** A file takes 54 s here. Stripes stay where a rate that was told is near the border. */
     @Test
+    @Tag("long")
     void aLongFirstFileMostlyGoesOnAsAChainAndLosesLittleByTheChange() {
         int chains = 0;
         for (long seed = 1; seed <= 8; seed++) {

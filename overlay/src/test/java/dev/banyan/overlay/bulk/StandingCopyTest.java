@@ -22,11 +22,13 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A receiver whose directory has a file of the name and size already. */
+@Tag("long")
 class StandingCopyTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;

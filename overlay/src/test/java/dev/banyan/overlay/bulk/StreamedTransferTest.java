@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream on its way from its source to a chain of receivers, over real links and to real files. */
+@Tag("long")
 class StreamedTransferTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final long MOST_BYTES = 1L << 33;

@@ -27,9 +27,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A receiver that begins where an earlier life, or an earlier transfer of the file, left an unfinished copy. */
+@Tag("long")
 class TransferResumeTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;

@@ -13,11 +13,13 @@ import dev.banyan.overlay.link.frame.LinkReason;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Lower bounds are exact; upper bounds leave room for a busy machine. */
 @ExtendWith(LeakWatch.class)
+@Tag("long")
 class EmulatedDelayTest {
     private static final long MS = 1_000_000;
     private static final long ONE_WAY = 60 * MS;

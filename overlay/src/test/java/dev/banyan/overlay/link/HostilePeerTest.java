@@ -20,11 +20,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Bad input on the data port is refused with a counted reason, and the node goes on. */
 @ExtendWith(LeakWatch.class)
+@Tag("long")
 class HostilePeerTest {
     private static final int VERSION = WireVersions.OWN.newest();
 

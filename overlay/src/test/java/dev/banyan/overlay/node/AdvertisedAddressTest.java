@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Peers dial the address that a node advertises, whatever it listens on. */
+@Tag("long")
 class AdvertisedAddressTest {
     @TempDir
     Path directory;
@@ -63,7 +64,6 @@ class AdvertisedAddressTest {
     }
 
     @Test
-    @Tag("long")
     void nodesMeetAtIpv6AddressesHoweverTheyAreWritten() throws Exception {
         assumeTrue(hasIpv6(), "no IPv6 on this machine");
         try (Nodes nodes = new Nodes(directory)) {

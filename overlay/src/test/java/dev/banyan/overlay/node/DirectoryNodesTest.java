@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Directories between real nodes, which are shared; each test has a group of its own: a chain below "a". */
+@Tag("long")
 class DirectoryNodesTest {
     @TempDir
     static Path directory;
@@ -63,6 +64,7 @@ class DirectoryNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void aDirectoryReachesAllMembersAndItsNextVersionTakesItsPlace() throws Exception {
         Nodes.Party party = party("versions").receiveEverywhere();
         List<ReceivedFile> received = new CopyOnWriteArrayList<>();
@@ -84,7 +86,6 @@ class DirectoryNodesTest {
     }
 
     @Test
-    @Tag("long")
     void aSmallDirectoryComesWithItsAnnouncementAndOneThatIsThereAlreadyIsNotSentAgain() throws Exception {
         Nodes.Party party = party("again").receiveEverywhere();
         Path small = Files.createDirectories(directory.resolve("again").resolve("small"));
@@ -103,7 +104,6 @@ class DirectoryNodesTest {
     }
 
     @Test
-    @Tag("long")
     void ofTheNextVersionOnlyTheDifferenceIsSent() throws Exception {
         Nodes.Party party = party("difference").receiveEverywhere();
         Path app = Files.createDirectories(directory.resolve("difference").resolve("app"));
@@ -128,7 +128,6 @@ class DirectoryNodesTest {
     }
 
     @Test
-    @Tag("long")
     void membersGoBackToTheVersionBeforeAndForthAgain() throws Exception {
         Nodes.Party party = party("rollback").receiveEverywhere();
         List<Path> versions = new ArrayList<>();
@@ -182,7 +181,6 @@ class DirectoryNodesTest {
     }
 
     @Test
-    @Tag("long")
     void aMemberThatJoinsAfterARollbackGetsTheVersionFromAnother() throws Exception {
         Nodes.Party party = nodes.party("joiner", "a", "b").receiveEverywhere();
         Path good = build("joiner-good", 1);

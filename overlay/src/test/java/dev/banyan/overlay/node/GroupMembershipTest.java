@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an application can count on when nodes come to a group and leave it. */
+@Tag("long")
 class GroupMembershipTest {
     @TempDir
     static Path directory;

@@ -23,10 +23,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hooks of real nodes: what the sender hears of them. Each test has a group of its own: a chain below "a". */
+@Tag("long")
 class HookNodesTest {
     /** Deploys what has arrived, unless that says how to fail. */
     private static final String SCRIPT =
@@ -74,6 +76,7 @@ class HookNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void theSenderHearsWhereTheHookHasWorked() throws Exception {
         Nodes.Party party = nodes.party("deploy").receiveEverywhere();
         Path file = Files.writeString(

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two real nodes download content that is larger than their caches, or of unknown length. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("long")
 class LargeDownloadTest {
     private static final int SEGMENT = 1 << 20;
     private static final int LIMIT = 8 * SEGMENT;
@@ -139,7 +140,6 @@ class LargeDownloadTest {
     }
 
     @Test
-    @Tag("long")
     void aModifiedOutputFileReachesNobody() throws IOException {
         server.file("/modified", large, TAG);
         assertGets("a", "/modified", PLAIN, large);
@@ -148,6 +148,7 @@ class LargeDownloadTest {
     }
 
     @Test
+    @Tag("smoke")
     void aReadFromAnOffsetCrossesSegments() throws IOException {
         server.file("/offset", large, TAG);
         int offset = 12 * SEGMENT - 5;
@@ -188,7 +189,6 @@ class LargeDownloadTest {
     }
 
     @Test
-    @Tag("long")
     void anOutageBetweenSegmentsIsWaitedOut() throws IOException {
         AtomicBoolean failed = new AtomicBoolean();
         server.answer("/outage", exchange -> {

@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Nodes as an application embeds them: each with threads of its own. */
+@Tag("long")
 class NodesInOneJvmTest {
     private static final Logger CONNECTIONS = (Logger) LoggerFactory.getLogger("org.apache.pekko.stream");
 

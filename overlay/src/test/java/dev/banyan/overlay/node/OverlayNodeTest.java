@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files between real nodes. The nodes are shared; each test has a group, and so a tree, of its own: a chain below "a". */
+@Tag("long")
 class OverlayNodeTest {
     @TempDir
     static Path directory;
@@ -108,7 +109,6 @@ class OverlayNodeTest {
 
     @ParameterizedTest
     @CsvSource({"a, 1000000, 0, 0", "b, 0, 1000000, 0", "a, 0, 0, 1000000"})
-    @Tag("long")
     void aLimitOfANodeHoldsForWhatIsUnderWayUntilItIsTakenAway(String node, long up, long down, long source)
             throws Exception {
         Nodes.Party party = nodes.party("limits-" + node + up, "a", "b").receiveEverywhere();
@@ -157,6 +157,7 @@ class OverlayNodeTest {
     }
 
     @Test
+    @Tag("smoke")
     void aFileReachesEveryMember() throws Exception {
         Nodes.Party party = nodes.party("everyone", "a", "b", "c", "d").receiveEverywhere();
         Path file = nodes.file("everyone.bin", 3_000_000);
@@ -216,7 +217,6 @@ class OverlayNodeTest {
     }
 
     @Test
-    @Tag("long")
     void aLimitBoundsWhatEachNodeSendsUntilItIsLifted() throws Exception {
         Nodes.Party party = nodes.party("limited", "a", "b", "c").receiveEverywhere();
         String last = party.chain().get(2);

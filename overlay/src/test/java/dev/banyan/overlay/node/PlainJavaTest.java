@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes are used without a Pekko import, as an application would. Each test has its own group. */
+@Tag("long")
 class PlainJavaTest {
     @TempDir
     static Path directory;
@@ -91,6 +92,7 @@ class PlainJavaTest {
     }
 
     @Test
+    @Tag("smoke")
     void aTopicAFileAndStateReachTheOtherNode() throws Exception {
         BlockingQueue<String> messages = new LinkedBlockingQueue<>();
         BlockingQueue<ReceivedFile> files = new LinkedBlockingQueue<>();
@@ -199,7 +201,6 @@ class PlainJavaTest {
     }
 
     @Test
-    @Tag("long")
     void listenersSurviveAnInternalErrorOfTheGroup() {
         List<OverlayEvent> events = new CopyOnWriteArrayList<>();
         List<String> values = new CopyOnWriteArrayList<>();

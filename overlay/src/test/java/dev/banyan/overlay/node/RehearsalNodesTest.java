@@ -19,10 +19,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What members say that they lack, while nothing is sent. The nodes are a chain below "a". */
+@Tag("long")
 class RehearsalNodesTest {
     private static final SendOptions REHEARSAL = SendOptions.defaults().asRehearsal();
 
@@ -65,6 +67,7 @@ class RehearsalNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void membersSayWhatTheyLackOfAFileAndStayAsTheyAre() throws Exception {
         Nodes.Party party = nodes.party("file").receiveEverywhere();
         Path file = nodes.file("app.bin", 3_000_000);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Values and questions between real nodes. With {@code -Dbanyan.nodes=100} it also says how long they take, and holds that against bounds. */
+@Tag("long")
 class SharedStateTest {
     private static final int MEASURED = Integer.getInteger("banyan.nodes", 0);
     private static final int ROUNDS = 20;
@@ -78,7 +79,6 @@ class SharedStateTest {
     }
 
     @Test
-    @Tag("long")
     void bothSidesOfAHealedPartitionKnowWhatTheOtherWroteMeanwhile(TestReporter reporter) throws Exception {
         FaultInjector network = new FaultInjector();
         List<String> names = IntStream.range(0, Math.max(4, MEASURED))
@@ -132,6 +132,7 @@ class SharedStateTest {
     }
 
     @Test
+    @Tag("smoke")
     void allKnowWhatOneWritesAndAnswerWhatOneAsks(TestReporter reporter) throws Exception {
         List<String> names =
                 IntStream.range(0, Math.max(4, MEASURED)).mapToObj(i -> "n" + i).toList();

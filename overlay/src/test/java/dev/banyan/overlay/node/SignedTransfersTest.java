@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chain build, relay, web: the relay is malicious, and web runs a hook for what build sends. */
+@Tag("long")
 class SignedTransfersTest {
     @TempDir
     static Path directory;
@@ -136,6 +137,7 @@ class SignedTransfersTest {
     }
 
     @Test
+    @Tag("smoke")
     void chunksThatMatchTheirForgedDigestsAreRejected() throws Exception {
         relay.substitute(new byte[100_000]);
 
@@ -248,7 +250,6 @@ class SignedTransfersTest {
     }
 
     @Test
-    @Tag("long")
     void everyKindOfTransferVerifiesAlsoAtAMemberThatJoinsLater() throws Exception {
         Group build = party.at("build");
         Path piped = nodes.file("piped", 700_000);

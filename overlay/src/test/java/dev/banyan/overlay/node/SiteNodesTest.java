@@ -19,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two sites of three nodes, which are named after their site. The label has the name that Kubernetes uses. */
+@Tag("long")
 class SiteNodesTest {
     private static final String LABEL = "topology.kubernetes.io/zone";
     private static final List<String> NAMES = List.of("a1", "b1", "a2", "b2", "a3", "b3");
@@ -79,6 +81,7 @@ class SiteNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a1", "b2"})
+    @Tag("smoke")
     void aFileCrossesOnceWhicheverSiteHasTheRoot(String source) throws Exception {
         assertThat(sendAndCountCrossings(source, nodes.file("from-" + source, SIZE)))
                 .isBetween((long) SIZE, (long) (1.15 * SIZE));

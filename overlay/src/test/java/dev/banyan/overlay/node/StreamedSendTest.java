@@ -25,10 +25,12 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Streams between real nodes, which leave while the rest still comes. Each test has a group of its own. */
+@Tag("long")
 class StreamedSendTest {
     private static final int MEGABYTE = 1 << 20;
 
@@ -180,6 +182,7 @@ class StreamedSendTest {
     }
 
     @Test
+    @Tag("smoke")
     void goesToThoseThatAreNamedAndWithinTheLimit() throws Exception {
         Nodes.Party party = nodes.party("some", "a", "b", "c").receiveEverywhere();
         Producer producer = new Producer(

@@ -26,10 +26,12 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Wildcard subscriptions through the public API, in a chain of a core node and two edge nodes. */
+@Tag("long")
 class TopicPatternNodesTest {
     private static final List<String> CHAIN = List.of("core", "relay", "leaf");
     private static final PublisherOptions ALL = PublisherOptions.defaults().withAck(Ack.ALL);
@@ -88,6 +90,7 @@ class TopicPatternNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void matchingTopicsArriveFromTheirFirstMessageAndEachMemberCountsOnce() {
         List<String> one = heard("leaf", "prices.*");
         List<String> rest = heard("leaf", "prices.>");

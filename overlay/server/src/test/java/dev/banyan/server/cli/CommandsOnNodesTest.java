@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that move bytes, with two real nodes. */
+@Tag("long")
 class CommandsOnNodesTest {
     /** A thread for each: the common pool has a single one on two processors, and what is run here waits for each other. */
     private static final Executor THREADS = task -> new Thread(task).start();
@@ -227,6 +228,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void aDirectoryAndAFileArriveUnderTheGivenName() throws IOException {
         Path dist = Files.createDirectory(directory.resolve("dist"));
         Path file = Files.writeString(dist.resolve("version"), "good");
@@ -337,6 +339,7 @@ class CommandsOnNodesTest {
     }
 
     @Test
+    @Tag("smoke")
     void linesOfOneNodeArePrintedAtTheOtherInOrderAndReceiptsSayWhoHasThem() {
         TestConsole reader = new TestConsole();
         CompletableFuture<Integer> reading = CompletableFuture.supplyAsync(
@@ -368,7 +371,6 @@ class CommandsOnNodesTest {
     }
 
     @Test
-    @Tag("long")
     void publishingFailsWhenTheNodeLeaves() throws IOException {
         StandaloneNode leaving = start("c", "");
         TestConsole writer = new TestConsole();

@@ -8,9 +8,11 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.testkit.BanyanCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("long")
 class NodeAdminTest {
     @RegisterExtension
     final BanyanCluster cluster = BanyanCluster.of("a").withGroup("g");

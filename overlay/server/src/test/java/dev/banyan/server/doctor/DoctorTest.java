@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are set up wrongly; beside them one of cluster "banyan" runs, on a loopback address of its own. */
+@Tag("long")
 class DoctorTest {
     private static final String ELSEWHERE = "127.0.0.2";
 
@@ -104,6 +105,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("smoke")
     void saysNothingOfANodeThatCanJoinItsCluster() {
         assertThat(examine(joining())).isEmpty();
     }
@@ -137,6 +139,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("smoke")
     void namesAWrongSetting() {
         onlyProblem(settings().with("banyan.link.threads", 0), "configuration").contains("banyan.link.threads", "0");
     }
@@ -185,7 +188,6 @@ class DoctorTest {
     }
 
     @Test
-    @Tag("long")
     void namesWhichNodeRejectsTheCertificateOfAnotherAuthority() throws Exception {
         TestAuthority ours = new TestAuthority(directory, "ours");
         TestAuthority theirs = new TestAuthority(directory, "theirs");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -276,6 +277,7 @@ class OriginTest {
     }
 
     @Test
+    @Tag("long")
     void aServerThatNeverAnswersHeadIsAskedWithGet() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
         server.answer("/hangs", exchange -> {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A receiver that dies at any step has the old version or the new one, and its next life completes the new one. */
+@Tag("long")
 class DeathWhileReceivingTest {
     @TempDir
     private Path temp;
@@ -61,7 +62,6 @@ class DeathWhileReceivingTest {
     }
 
     @Test
-    @Tag("long")
     void leavesTheOldVersionOrTheNewOne() throws IOException {
         Path old = SampleTree.make(temp.resolve("old"), 2, 1);
         Path next = SampleTree.make(temp.resolve("next"), 8, 2);

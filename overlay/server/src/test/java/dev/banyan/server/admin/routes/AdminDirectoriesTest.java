@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories and their versions over the admin API. */
+@Tag("long")
 class AdminDirectoriesTest {
     private static AdminNode node;
 
@@ -75,7 +76,6 @@ class AdminDirectoriesTest {
 
     /** A million names take longer to read than an idle connection lasts. */
     @Test
-    @Tag("long")
     void theConnectionStaysOpenUntilAllNamesAreReadAndThenSaysWhatIsWrong() throws Exception {
         CompletableFuture<SendReport> begun = new CompletableFuture<>();
         node.backend.send = begun::join;

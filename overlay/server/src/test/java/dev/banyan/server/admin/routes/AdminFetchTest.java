@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,7 @@ class AdminFetchTest {
     }
 
     @Test
+    @Tag("long")
     void theConnectionStaysOpenUntilThePreloadingBegins() throws Exception {
         CompletableFuture<SendReport> begun = new CompletableFuture<>();
         node.backend.preload = () -> begun;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("long")
 class AdminTopicsTest {
     private static final Instant AT = Instant.parse("2024-01-01T12:00:01.123Z");
 
@@ -69,6 +70,7 @@ class AdminTopicsTest {
     }
 
     @Test
+    @Tag("smoke")
     void aSubscriptionIsALinePerDelivery() throws Exception {
         node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
         node.backend.deliveries = Source.from(List.of(
@@ -117,7 +119,6 @@ class AdminTopicsTest {
     }
 
     @Test
-    @Tag("long")
     void aQuietSubscriptionOutlivesTheIdleTime() throws Exception {
         // A connection counts as idle after 4 s here.
         AdminSettings settings = new AdminSettings(
@@ -153,6 +154,7 @@ class AdminTopicsTest {
     }
 
     @Test
+    @Tag("smoke")
     void messagesOfAWebSocketArePublishedAndReceiptsComeBack() {
         RecordingListener ear = new RecordingListener();
         WebSocket socket = socket("/v1/topics/news/publish?ack=all", ear);

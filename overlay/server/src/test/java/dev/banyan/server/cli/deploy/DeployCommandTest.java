@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on one running cluster. Each test has a deployment of its own. */
+@Tag("long")
 class DeployCommandTest {
     private static final List<String> WEB = List.of("web-1", "web-2", "web-3", "web-4");
 
@@ -66,6 +67,7 @@ class DeployCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void aFailedCanaryIsRolledBackWithItsHookAndNoOtherMemberSwitches() throws IOException {
         assertThat(cluster.deploy(cluster.build("shop", "1"), "--canary", "1", "--batch", "50%")
                         .succeeds()
@@ -94,7 +96,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aRollbackSkipsFailedAndRepeatedDeployments() throws IOException {
         cluster.deploy(cluster.build("api", "1")).succeeds();
         Path second = cluster.build("api", "2");
@@ -190,7 +191,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aSentDirectoryIsAdoptedAndThenProtectedUntilTheDeploymentIsRemoved() throws IOException {
         Path build = cluster.build("sent", "1");
         cluster.run("send", build.toString(), "--where", "role=web").succeeds();
@@ -220,7 +220,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void sharedPathsOutliveVersionsAndStartWithWhatWasThere() throws IOException {
         cluster.deploy(cluster.build("site", "1", "web/uploads/logo", "logo")).succeeds();
         Files.writeString(cluster.received("web-1", "site/web/uploads/photo"), "photo");
@@ -266,7 +265,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void dataThatIsWrittenWhileAPathIsNotSharedIsCarriedOver() throws IOException {
         cluster.deploy(cluster.build("blog", "1", "web/index", "index", "web/data/sample", "sample"))
                 .succeeds();
@@ -312,7 +310,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aSendThatStartedBeforeTheFirstDeploymentDoesNotReplaceIt() throws IOException {
         Path slow = cluster.build("raced", "sent");
         byte[] data = new byte[3_000_000];
@@ -374,7 +371,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aFailedDeploymentDoesNotChangeTheTargets() throws IOException {
         first.relabel(new TreeMap<>(Map.of("role", "web", "zone", "a")));
         cluster.deploy(cluster.build("zoned", "1"), "--where", "role=web,zone!=a")
@@ -424,7 +420,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void afterAFailedFirstDeploymentASentVersionRunsAndCanBeRolledBackWhereItWasSent() throws IOException {
         cluster.run("send", cluster.build("mixed", "1").toString(), "--where", "role=web")
                 .succeeds();
@@ -457,7 +452,6 @@ class DeployCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aMemberWhoseLabelsChangeDownloadsADelta() throws IOException {
         byte[] data = new byte[2_000_000];
         new Random(1).nextBytes(data);

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,6 +176,7 @@ class DownloadListTest {
     }
 
     @Test
+    @Tag("long")
     void theOriginSendsAPreloadedOrRepeatedListOnce() throws IOException {
         byte[] large = new byte[300_000];
         server.file("/a", large, "\"3\"").file("/b", large, "\"4\"").file("/c", large, "\"5\"");

@@ -32,10 +32,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With a real node, or without one, and a web server on loopback. */
+@Tag("long")
 class GetCommandTest {
     private static final byte[] CONTENT = new byte[300_001];
 
@@ -88,6 +90,7 @@ class GetCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void downloadsThroughTheNode() throws Exception {
         Path file = directory.resolve("copy.tar");
         assertThat(get(config(), url(), "-o", file.toString(), "--digest", digest(), "--json"))
@@ -319,6 +322,7 @@ class GetCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void wrongUsageIsToldAtOnce() {
         assertThat(get(config(), "ftp://host/file")).isEqualTo(ExitCode.USAGE);
         assertThat(get(config(), "http://host/")).isEqualTo(ExitCode.USAGE);

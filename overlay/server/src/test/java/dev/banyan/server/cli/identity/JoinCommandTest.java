@@ -50,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joining one running issuer. */
+@Tag("long")
 class JoinCommandTest {
     @TempDir
     static Path directory;
@@ -72,6 +73,7 @@ class JoinCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void aJoinedNodeReceivesASignedFile() throws IOException {
         String token = cluster.token();
         assertThat(cluster.join(token, "web").succeeds().out())
@@ -297,7 +299,6 @@ class JoinCommandTest {
     }
 
     @Test
-    @Tag("long")
     void twoHundredMachinesJoinAtOnceAndTheNextIsRefused() throws Exception {
         String token = cluster.token("--uses", "200");
         ExecutorService machines = Executors.newFixedThreadPool(200);
