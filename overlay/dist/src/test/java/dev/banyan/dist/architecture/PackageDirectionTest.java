@@ -530,6 +530,7 @@ class PackageDirectionTest {
                         "server.cli.node",
                         "server.cli.identity",
                         "server.cli",
+                        "server.cli.help",
                         "server.cli.text",
                         "server.cli.client",
                         "server.cli.options",
