@@ -61,5 +61,11 @@ run_tests() {
     rm -rf ./*/target/surefire-reports overlay/*/target/surefire-reports
     step mvn -B -ntp --fail-at-end verify "$@" || status=$?
     java overlay/dist/src/test/java/dev/banyan/dist/ci/TestReports.java "$name" "$@" || status=$?
+    if ((status)); then
+        # The next stage deletes the reports.
+        mkdir -p target/banyan
+        find . -path '*/target/surefire-reports' -prune | tar -czf "target/banyan/$name-reports.tar.gz" -T -
+        echo "The reports of this run are in target/banyan/$name-reports.tar.gz"
+    fi
     return "$status"
 }

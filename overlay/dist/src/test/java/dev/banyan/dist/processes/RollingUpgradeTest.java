@@ -42,6 +42,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("extended")
     void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromTheLatestRelease() throws Exception {
         upgradeFrom(LATEST);
     }
@@ -53,7 +54,6 @@ class RollingUpgradeTest {
     }
 
     @Test
-    @Tag("extended")
     void edgeNodesOfEitherBuildExchangeFilesThroughACoreNodeOfTheOther() throws Exception {
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
             fleet.node("n1").install(LATEST);
