@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncrementalWork {
     /** About a millisecond's work, with one table changed in each step. */
-    static final int CHANGES_PER_TURN = 1000;
+    static final int CHANGES_PER_TURN = 250;
 
     private record Task<T>(Iterable<T> items, Consumer<T> action) {
         Iterator<Runnable> steps() {
