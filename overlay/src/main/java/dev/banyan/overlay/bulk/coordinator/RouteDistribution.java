@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RouteDistribution {
     /** Bounds the work of one turn of the root's event loop. */
-    private static final int ROUTES_PER_TURN = 64;
+    private static final int ROUTES_PER_TURN = 32;
 
     /** A member waits this long for its route, and as long again for every {@link #SEATS_PER_PATIENCE} seats. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
