@@ -7,6 +7,7 @@ import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +56,9 @@ class LeaveSimulationTest {
     private static int interior(SimGroup group) {
         return group.alive().stream()
                 .filter(node -> node.attachment().parent().isPresent())
-                .filter(node -> !node.attachment().children().isEmpty())
+                // A node still lists a child that has just moved away.
+                .filter(node -> group.alive().stream()
+                        .anyMatch(other -> other.attachment().parent().equals(Optional.of(node.id()))))
                 .map(node -> SimNames.index(node.id()))
                 .findFirst()
                 .orElseThrow();
