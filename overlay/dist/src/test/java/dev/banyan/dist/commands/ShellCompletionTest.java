@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -53,6 +55,27 @@ class ShellCompletionTest {
                 .containsExactlyElementsOf(expected.entrySet().stream()
                         .map(entry -> entry.getKey() + ": " + entry.getValue())
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"q$(touch ran).txt", "q`touch ran`", "bob's.txt", "p$x.class", "two words"})
+    void aFileNameIsOfferedLiterallyAlsoAfterAnOptionValue(String name, @TempDir Path directory) throws Exception {
+        RecordedConsole recorded = RecordedConsole.piped();
+        assertThat(Main.run(recorded.console(), "completion")).isZero();
+        Path script = Files.writeString(directory.resolve("script"), recorded.out() + DRIVER);
+        Path lines = Files.write(directory.resolve("lines"), List.of("banyan send", "banyan send --json --name x"));
+        Path files = Files.createDirectory(directory.resolve("files"));
+        Files.createFile(files.resolve(name));
+
+        Process bash = new ProcessBuilder("bash", script.toString())
+                .directory(files.toFile())
+                .redirectInput(lines.toFile())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(bash.inputReader().lines())
+                .containsExactly("banyan send: " + name, "banyan send --json --name x: " + name);
+        assertThat(files.resolve("ran")).doesNotExist();
     }
 
     private static void collect(String line, CommandLine command, Map<String, String> candidates) {

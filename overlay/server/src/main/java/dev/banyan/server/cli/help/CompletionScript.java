@@ -11,6 +11,22 @@ public final class CompletionScript {
     /** The declaration or the use of an array of candidates. */
     private static final Pattern CANDIDATES = Pattern.compile("(?:local |\\$\\{)\\w*_(?:option|pos_param)_args\\b");
 
+    /** Picocli passes file names to {@code compgen -W}, which in bash expands them and so runs commands in them. */
+    private static final String EXPANDING_REPLY =
+            "COMPREPLY=( $(compgen -W \"${commands// /$'\\n'}${IFS}${positionals}\" -- \"${curr_word}\") )";
+
+    private static final String LITERAL_REPLY = """
+            if [ -n "$BASH_VERSION" ]; then
+                  COMPREPLY=( $(compgen -W "${commands// /$'\\n'}" -- "${curr_word}") )
+                  local candidate
+                  while read -r candidate; do [ -z "$candidate" ] || COMPREPLY+=("$candidate"); done <<<"$positionals"
+                else
+                  %s
+                fi""".formatted(EXPANDING_REPLY);
+
+    /** Picocli takes any word for an option if, as a regular expression, it matches a part of one. */
+    private static final Pattern OPTION_TEST = Pattern.compile("\"(\\$\\{\\w+})\" =~ (\\$\\{previousWord})");
+
     private CompletionScript() {}
 
     /** Returns the script for a command and all its subcommands. */
@@ -18,8 +34,9 @@ public final class CompletionScript {
         // Picocli names each array after the parameter label, so options that share a label overwrite each other.
         // It uses each array once, in the order of the declarations, so numbering both keeps them paired.
         Map<String, Integer> occurrences = new HashMap<>();
-        return CANDIDATES
+        String script = CANDIDATES
                 .matcher(AutoComplete.bash(command.getCommandName(), command))
                 .replaceAll(match -> "$0_" + occurrences.merge(match.group(), 1, Integer::sum));
+        return OPTION_TEST.matcher(script).replaceAll("\"$1\" == *\"'$2'\"*").replace(EXPANDING_REPLY, LITERAL_REPLY);
     }
 }
