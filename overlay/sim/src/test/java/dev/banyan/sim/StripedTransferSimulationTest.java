@@ -206,6 +206,22 @@ class StripedTransferSimulationTest {
         assertThat(sourceCopies(group, id)).as(SimGroups.rerun(simulation)).isLessThan(1.25);
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRelayThatPausesForTwoSecondsCostsTheSourceNoExtraStripe(long seed) {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 5, UPLINK);
+        TransferId id = group.send(0, FILE, CHUNK, STRIPES);
+        group.simulation().runFor(Duration.ofSeconds(1));
+
+        SimGroups.freeze(
+                group.simulation(), 1 + (int) (seed % 4), Duration.ofSeconds(2).toNanos());
+        untilAllHaveIt(group, id, Duration.ofSeconds(60));
+
+        assertThat(sourceCopies(group, id))
+                .as(SimGroups.rerun(group.simulation()))
+                .isLessThanOrEqualTo(1.1);
+    }
+
     private static SimGroup withKnownRates(long seed) {
         SimGroup group = grown(seed);
         untilAllHaveIt(group, group.send(0, FILE, CHUNK, STRIPES), Duration.ofSeconds(60));

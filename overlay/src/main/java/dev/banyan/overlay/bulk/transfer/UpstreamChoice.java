@@ -101,10 +101,10 @@ final class UpstreamChoice {
         return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + nanos;
     }
 
-    /** Whether there is evidence that the stripe will not arrive as planned. An upstream that still answers pings is merely late. */
+    /** Whether there is evidence that the stripe will not arrive as planned. A silent upstream may only be paused; if its link closes, the plan names a backup. */
     private boolean hasFailed(int stripe) {
         BulkPeer current = state.upstreams[stripe];
-        return (current != null && (current.suspected || current.pureRelay || current.badChunks > 0))
+        return (current != null && (current.pureRelay || current.badChunks > 0))
                 || (isPlanned() && state.plannedParents.get(stripe).isEmpty());
     }
 

@@ -347,10 +347,11 @@ class StripedCoreTest {
     }
 
     @Test
-    void theSourceReplacesAnUnresponsiveRelayAtOnce() {
+    void theSourceReplacesASilentRelayOnlyAsItsBackup() {
         CoreProbe neighbour = belowARelay().after(PATIENCE_MILLIS);
 
-        neighbour.linkSuspected(OTHER, true);
+        assertThat(neighbour.linkSuspected(OTHER, true).upstreamLink(1)).hasValue(OTHER);
+        neighbour.linkClosed(OTHER).planned("s", "s");
 
         assertThat(neighbour.upstreamLink(1)).hasValue(UP);
     }
