@@ -45,7 +45,7 @@ final class TestClassArchive {
             throw new IllegalStateException(e);
         }
         // A JVM that cannot use the archive runs without it, and must not say so in the output under test.
-        return List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:disable", "-cp", CLASS_PATH);
+        return List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:all=off:stdout", "-cp", CLASS_PATH);
     }
 
     private static void create() throws IOException, InterruptedException {
@@ -59,7 +59,7 @@ final class TestClassArchive {
                 "-Xbatch",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
-                "-Xlog:disable",
+                "-Xlog:all=off:stdout",
                 "-cp",
                 CLASS_PATH,
                 ClassArchiveWarmup.class.getName());
