@@ -24,14 +24,18 @@ final class OldAndNewReleases {
     /** Is among the first to get this build. */
     private final NodeProcess first;
 
+    /** The directory in which the former build keeps the versions of "app". */
+    private final String versions;
+
     private String unfinished = "";
     private String formerId = "";
 
-    OldAndNewReleases(ProcessFleet fleet, Path directory, NodeProcess last, NodeProcess first) {
+    OldAndNewReleases(ProcessFleet fleet, Path directory, NodeProcess last, NodeProcess first, String versions) {
         this.fleet = fleet;
         this.directory = directory;
         this.last = last;
         this.first = first;
+        this.versions = versions;
     }
 
     /** A hook that logs the version of a directory beside it. For the directory "gated" it waits until the gate exists or the test is over. */
@@ -72,7 +76,7 @@ final class OldAndNewReleases {
             ProcessFleet.awaitFile(node, node.received("large/data"), large.resolve("data"));
             await("the hook that was interrupted").until(() -> Files.exists(node.received("gated.log")));
             assertThat(node.received("app.log")).as("hooks that had ended").hasContent("1\n2");
-            assertThat(Files.readSymbolicLink(node.received("app"))).isEqualTo(Path.of(".app.versions/2/files"));
+            assertThat(Files.readSymbolicLink(node.received("app"))).isEqualTo(Path.of(versions, "2/files"));
         }
     }
 
@@ -173,7 +177,7 @@ final class OldAndNewReleases {
                     .equals("REMOVED"));
         }
         rollBack(last, "{}", "5", fleet.all());
-        assertThat(first.received(".app.versions/1/files/version")).hasContent("1");
+        assertThat(first.received(versions + "/1/files/version")).hasContent("1");
     }
 
     private HttpResponse<String> deploy(String name, String version) throws IOException {
