@@ -47,10 +47,11 @@ public record SharedPaths(Path holder) {
                 : List.of();
     }
 
-    /** Whether the links are those of these paths. */
+    /** Whether these paths are linked, themselves or through a parent, and all links are intact. */
     public boolean areLinked(List<String> paths) throws IOException {
-        return linked().equals(paths)
-                && paths.stream().allMatch(path -> {
+        List<String> linked = linked();
+        return paths.stream().allMatch(path -> linked.stream().anyMatch(Path.of(path)::startsWith))
+                && linked.stream().allMatch(path -> {
                     Path link = Versions.filesIn(holder).resolve(path);
                     return Files.isSymbolicLink(link) && (Files.exists(link) || !SharedStorage.isDirectory(path));
                 });

@@ -62,7 +62,10 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */
     public void exposeFile(String name) throws IOException {
-        mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+        // A rollback must work on a full disk.
+        if (!linkTarget().equals(files().resolve(name))) {
+            mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+        }
     }
 
     /** The modification that the last verification has found. */
