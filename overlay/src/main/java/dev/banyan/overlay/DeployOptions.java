@@ -34,6 +34,8 @@ public final class DeployOptions {
     private int minReachable = 50;
     private boolean supersede;
     private List<String> shared = List.of();
+    private List<String> unshared = List.of();
+    private Duration bake = Duration.ZERO;
     private String message = "";
     private DirectoryOptions directory = DirectoryOptions.defaults();
 
@@ -54,6 +56,8 @@ public final class DeployOptions {
         minReachable = other.minReachable;
         supersede = other.supersede;
         shared = other.shared;
+        unshared = other.unshared;
+        bake = other.bake;
         message = other.message;
         directory = other.directory;
     }
@@ -63,7 +67,7 @@ public final class DeployOptions {
         return new DeployOptions();
     }
 
-    /** Returns the conditions that targets meet; empty for all members. */
+    /** Returns the conditions that targets meet; empty for all members or, in a named environment, for its current selector. */
     public Optional<Selector> selector() {
         return selector;
     }
@@ -131,6 +135,16 @@ public final class DeployOptions {
     /** Returns the paths that are linked to storage outside the versions, sorted. */
     public List<String> shared() {
         return shared;
+    }
+
+    /** Returns the paths that stop being shared, sorted. */
+    public List<String> unshared() {
+        return unshared;
+    }
+
+    /** Returns how long failures still stop the rollout after its last wave; no time by default. */
+    public Duration bake() {
+        return bake;
     }
 
     /** Returns the text for the history. */
@@ -242,7 +256,7 @@ public final class DeployOptions {
     }
 
     /**
-     * Returns a copy with up to 32 shared paths, relative to the deployed directory. None may contain another.
+     * Returns a copy with up to 32 shared paths, relative to the deployed directory. None may contain another. Paths that earlier deployments have shared stay shared.
      *
      * <p>A path that a member has nowhere is created as a directory, unless its last part contains a dot and it has no trailing slash.
      */
@@ -263,6 +277,20 @@ public final class DeployOptions {
         }
         DeployOptions copy = new DeployOptions(this);
         copy.shared = normalized;
+        return copy;
+    }
+
+    /** Returns a copy that stops sharing up to 32 paths. Their data remains in {@code NAME.shared}. */
+    public DeployOptions withUnshared(Collection<String> paths) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.unshared = withShared(paths).shared;
+        return copy;
+    }
+
+    /** Returns a copy that watches the members this long after the last wave, before the version becomes stable. */
+    public DeployOptions withBake(Duration time) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.bake = within("the bake time", time);
         return copy;
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The state of a deployment and its targets.
  *
- * @param reason why the rollout is paused or has stopped; otherwise empty
+ * @param reason why the rollout is paused, has stopped, or starts no wave; otherwise empty
  * @param driver the node that last changed the rollout
  * @param wave the number of waves that have started
  * @param waveSizes the sizes of the last 50 waves, oldest first
@@ -13,7 +13,8 @@ import java.util.List;
  * @param unnamedOffline further offline targets, whose names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
- * @param notes warnings about the content and the targets; only in the result of {@link Deployments#deploy}
+ * @param notes warnings about the content and the targets; only in the result of a command
+ * @param environment empty for the default environment
  */
 public record DeploymentStatus(
         String name,
@@ -26,12 +27,29 @@ public record DeploymentStatus(
         int unnamedOffline,
         List<Failure> failures,
         boolean settled,
-        List<String> notes) {
+        List<String> notes,
+        String environment) {
     public DeploymentStatus {
         waveSizes = List.copyOf(waveSizes);
         members = List.copyOf(members);
         failures = List.copyOf(failures);
         notes = List.copyOf(notes);
+    }
+
+    /** Creates a status in the default environment. */
+    public DeploymentStatus(
+            String name,
+            DeploymentGeneration generation,
+            String reason,
+            String driver,
+            int wave,
+            List<Integer> waveSizes,
+            List<Member> members,
+            int unnamedOffline,
+            List<Failure> failures,
+            boolean settled,
+            List<String> notes) {
+        this(name, generation, reason, driver, wave, waveSizes, members, unnamedOffline, failures, settled, notes, "");
     }
 
     /** The states of a member. */
@@ -48,13 +66,13 @@ public record DeploymentStatus(
         WAITING,
         /** The member has not received the current record. */
         BEHIND,
-        /** The download, the switch, the hook or the health check has failed. */
+        /** The download, the switch, a hook or the health check has failed; see also {@link Member#unhealthy}. */
         FAILED,
         /** The member's files or its link have been modified. */
         DRIFTED,
-        /** The member matches the selector, but its settings do not let it follow. */
+        /** The member matches the selector, but its settings do not let it follow, or it matches another environment too. */
         REFUSED,
-        /** A first deployment failed, and the member runs what it ran before. */
+        /** No earlier version was deployed to the member. It runs what it ran before or, if it has a detail, the withdrawn version. */
         UNCHANGED,
         /** The member does not respond. It catches up when it returns. */
         OFFLINE
@@ -66,10 +84,17 @@ public record DeploymentStatus(
      * @param version the ID of the version that it has activated, abbreviated to 12 digits; empty if there is none or it is offline
      * @param detail the cause of a failure, drift, refusal or delay
      * @param output the last lines of its failed hook or health check
+     * @param unhealthy whether the member is {@code FAILED} only because its health check fails now, after the rollout; it is current again when the check passes
      */
-    public record Member(String name, MemberState state, String version, String detail, List<String> output) {
+    public record Member(
+            String name, MemberState state, String version, String detail, List<String> output, boolean unhealthy) {
         public Member {
             output = List.copyOf(output);
+        }
+
+        /** Creates a member that is not marked as unhealthy. */
+        public Member(String name, MemberState state, String version, String detail, List<String> output) {
+            this(name, state, version, detail, output, false);
         }
     }
 
@@ -101,7 +126,11 @@ public record DeploymentStatus(
 
     /** Returns whether the command has had its effect: a deployment is stable, or a rollback is current on all targets that respond. */
     public boolean succeeded() {
-        int current = count(MemberState.CURRENT);
+        long current = count(MemberState.CURRENT)
+                + members.stream()
+                        .filter(member -> member.state() == MemberState.UNCHANGED
+                                && member.detail().isEmpty())
+                        .count();
         int absent = count(MemberState.OFFLINE) - unnamedOffline + count(MemberState.REFUSED);
         return switch (generation.state()) {
             case SUCCEEDED, REMOVED -> true;

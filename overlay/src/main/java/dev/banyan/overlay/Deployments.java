@@ -20,6 +20,39 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Deployments {
     /**
+     * Returns a view whose methods apply to one environment. Each environment of a name has its own selector, history and rollout, and a member follows one
+     * of them. Without a view, methods apply to the only environment of a name, and {@link #deploy} is refused if the name has a named one.
+     *
+     * @param environment 1 to 63 letters, digits, '.', '_' or '-', in any case; {@code default} is that of deployments that name none
+     * @throws IllegalArgumentException if it is malformed
+     */
+    default Deployments environment(String environment) {
+        throw unsupported();
+    }
+
+    /** Returns the environments of a name, from this node's records. Removed ones are listed only if no other remains. */
+    default List<String> environments(String name) {
+        throw unsupported();
+    }
+
+    /**
+     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed. If the options are the defaults apart from
+     * the selector, the shared paths, the message and {@code supersede}, those of this environment's last rollout apply.
+     *
+     * @param version a prefix of the ID of a version that was stable there; empty for its current version, which must have succeeded and be healthy
+     */
+    default CompletionStage<DeploymentStatus> promote(
+            String name, String from, Optional<String> version, DeployOptions options) {
+        throw unsupported();
+    }
+
+    /** Checks a promotion as {@link #promote} does and returns its plan, without changing anything. */
+    default CompletionStage<DeploymentPlan> planPromotion(
+            String name, String from, Optional<String> version, DeployOptions options) {
+        throw unsupported();
+    }
+
+    /**
      * Copies a file or directory into this node's versions, and starts a rollout that this node drives.
      *
      * @param name the name under which members store it; at most 200 bytes of UTF-8
@@ -67,12 +100,23 @@ public interface Deployments {
      */
     CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline);
 
+    /** As {@link #resume(String, boolean)}, for a rollout whose migration has failed or has an unknown outcome. */
+    default CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration) {
+        throw unsupported();
+    }
+
     /**
-     * Returns all targets to a version that was stable, in batches. Ends a rollout in progress.
+     * Returns each target to the last stable version that was deployed to it, in batches; a member without one stays as it is. Ends a rollout in progress.
+     * While a rollback is unfinished, a further one continues it.
      *
      * @param version a prefix of a version ID in the history; empty for the version before the desired one
      */
     CompletionStage<DeploymentStatus> rollback(String name, Optional<String> version);
+
+    /** As {@link #rollback(String, Optional)}, with further options. */
+    default CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
+        throw unsupported();
+    }
 
     /** Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. */
     CompletionStage<DeploymentStatus> verify(String name);
@@ -86,4 +130,9 @@ public interface Deployments {
      * @param deleteFiles whether the targets delete the name and its versions. Shared paths always remain
      */
     CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles);
+
+    /** The default methods keep an application's own implementations, such as test doubles, compiling. */
+    private UnsupportedOperationException unsupported() {
+        return new UnsupportedOperationException(getClass().getName() + " does not implement this method");
+    }
 }

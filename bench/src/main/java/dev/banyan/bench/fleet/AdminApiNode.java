@@ -163,7 +163,7 @@ final class AdminApiNode implements FleetNode {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        client().deployments().deploy(directory, CHANNEL, options);
+        client().deployments().deployment(directory, CHANNEL, options).start();
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.deploy.core.Content;
-import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.release.core.VersionId;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -183,10 +181,7 @@ final class ContentSupply {
     }
 
     private boolean isInHistory(String name, Content content) {
-        return context.trusted(name).generations().stream()
-                .map(Generation::intent)
-                .anyMatch(intent ->
-                        intent.desired().equals(content) || intent.stable().equals(Optional.of(content)));
+        return context.trusted(name).values().stream().anyMatch(ledger -> ledger.mentions(content.version()));
     }
 
     /** A failed transfer may mean that this copy has been modified. It is then no longer offered. */

@@ -7,6 +7,7 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The collaborators of the deployments of one group.
@@ -36,12 +37,20 @@ record DeployContext(
         return directory().map(directory -> new DeployedName(storage.directories(), directory, name));
     }
 
-    Ledger trusted(String name) {
+    /** By environment. */
+    SortedMap<String, Ledger> trusted(String name) {
         return records.trusted(host.group(), name);
     }
 
-    Ledger displayed(String name) {
-        return records.displayed(host.group(), name);
+    Ledger trusted(DeploymentKey key) {
+        return trusted(key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+    }
+
+    Ledger displayed(DeploymentKey key) {
+        Ledger trusted = trusted(key);
+        return trusted.head().isPresent()
+                ? trusted
+                : records.displayed(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
     }
 
     /** Whether labels meet a selector in the form of {@link Intent#selector}. */

@@ -13,7 +13,9 @@ import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,8 +34,9 @@ final class DeployMessages {
      *
      * @param author the node whose record the member must follow
      * @param verify whether the member is to read its files
+     * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
      */
-    record Probe(String name, String author, String selector, boolean verify) {}
+    record Probe(DeploymentKey key, String author, String selector, boolean verify, Optional<String> scope) {}
 
     /** A version that a generation needs. A member sends it to the root, which asks all members about it. */
     record Want(String name, Content content, String generation) {}
@@ -41,14 +44,7 @@ final class DeployMessages {
     /** Tells a holder to send a version. The recipients are salted with the version ID. */
     record Order(String name, Content content, Tickets recipients) {}
 
-    static final TopicCodec<List<Probe>> PROBES = codec(
-            (out, probes) -> out.list(
-                    probes,
-                    (fields, probe) -> fields.text(probe.name())
-                            .text(probe.author())
-                            .text(probe.selector())
-                            .flag(probe.verify())),
-            in -> in.list(PROBES_MAX, one -> new Probe(one.text(), one.text(), LedgerCodec.selector(one), one.flag())));
+    static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::probes);
 
     static final TopicCodec<List<Report>> REPORTS = codec(
             (out, reports) -> out.list(reports, DeployMessages::write),
@@ -93,6 +89,37 @@ final class DeployMessages {
             in -> new Permits.Reply(in.flag(), in.number(), shortText(in)));
 
     private DeployMessages() {}
+
+    private static void writeProbes(FieldWriter out, List<Probe> probes) {
+        out.list(
+                probes,
+                (fields, probe) -> fields.text(probe.key().encoded())
+                        .text(probe.author())
+                        .text(probe.selector())
+                        .flag(probe.verify()));
+        // After the list, where earlier releases ignore them.
+        probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
+    }
+
+    private static List<Probe> probes(FieldReader in) {
+        List<Probe> probes = new ArrayList<>(in.list(
+                PROBES_MAX,
+                one -> new Probe(
+                        DeploymentKey.decode(one.text()),
+                        one.text(),
+                        LedgerCodec.selector(one),
+                        one.flag(),
+                        Optional.empty())));
+        if (in.hasMore()) {
+            probes.replaceAll(one -> new Probe(
+                    one.key(),
+                    one.author(),
+                    one.selector(),
+                    one.verify(),
+                    in.list(1, LedgerCodec::selector).stream().findFirst()));
+        }
+        return probes;
+    }
 
     private static void write(FieldWriter out, Report report) {
         out.text(report.state().name())

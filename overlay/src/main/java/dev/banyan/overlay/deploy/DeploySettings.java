@@ -1,18 +1,27 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.hook.HookSettings;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of deployments on a member.
  *
  * @param from the nodes whose deployments the member follows, in lower case
- * @param healthCheck a program and its arguments; empty for none
+ * @param commands the programs that are set, with their arguments
+ * @param checkInterval the pause between health checks outside a rollout
+ * @param checkThreshold the consecutive failed checks that make the member unhealthy
  */
-public record DeploySettings(List<String> from, boolean hasHook, List<String> healthCheck) {
+public record DeploySettings(
+        List<String> from, Map<Follower.Program, List<String>> commands, Duration checkInterval, int checkThreshold) {
     /** Reads the section {@code banyan}. */
     public static DeploySettings from(Section banyan) {
         Section deploy = banyan.section("deploy");
@@ -24,15 +33,33 @@ public record DeploySettings(List<String> from, boolean hasHook, List<String> he
                 throw deploy.bad("from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
             }
         }
+        Map<Follower.Program, List<String>> commands = Stream.of(Follower.Program.values())
+                .filter(program -> !HookSettings.command(receive, key(program)).isEmpty())
+                .collect(Collectors.toUnmodifiableMap(
+                        program -> program, program -> HookSettings.command(receive, key(program))));
         return new DeploySettings(
                 from.stream().map(CertificateNames::normalized).toList(),
-                !hook.command().isEmpty(),
-                HookSettings.command(receive, "health-check"));
+                commands,
+                receive.durationBetween(Duration.ofSeconds(1), Duration.ofHours(24), "health-interval"),
+                receive.intBetween(1, 100, "health-threshold"));
+    }
+
+    /** The key of a program in {@code banyan.receive}. */
+    static String key(Follower.Program program) {
+        return program.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public boolean hasHook() {
+        return commands.containsKey(Follower.Program.HOOK);
+    }
+
+    Follower.Programs programs() {
+        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold);
     }
 
     /** Whether a deployment can start a program on this member. */
     public boolean runsPrograms() {
-        return !from.isEmpty() && (hasHook || !healthCheck.isEmpty());
+        return !from.isEmpty() && !commands.isEmpty();
     }
 
     boolean follows(String node) {

@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -16,9 +17,12 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.ManifestEntry;
+import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.receive.Activation;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.scan.AttributeCheck;
@@ -28,6 +32,7 @@ import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.SharedPaths;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,6 +48,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** A file or directory that is to be deployed, scanned and open. Blocking; one thread. */
 final class DeploySource implements Closeable {
     private static final int CHUNK_BYTES = 256 * 1024;
+    private static final int FINGERPRINT_DIGITS = 32;
 
     private final SentDirectory scanned;
     private final String file;
@@ -121,6 +127,27 @@ final class DeploySource implements Closeable {
         ContentId id = new ContentId();
         id.add(scanned.content()::read, 0, scanned.content().sizeBytes());
         return content(id.finish());
+    }
+
+    /** Reads all files to compute a digest that ignores their times, and the name of a single file. */
+    String fingerprint() throws IOException {
+        SourceContent content = scanned.content();
+        long manifestBytes = scanned.header().manifestBytes();
+        ContentId id = new ContentId();
+        for (ManifestReader entries = new ManifestReader(content::read, 0, manifestBytes, 0); entries.hasNext(); ) {
+            ManifestEntry entry = entries.next();
+            id.add(Unpooled.wrappedBuffer(new FieldWriter()
+                    .text(entry.kind().name())
+                    .text(file.isEmpty() ? entry.path() : "")
+                    .number(entry.path().isEmpty() ? 0 : entry.mode())
+                    .number(entry.sizeBytes())
+                    .text(entry.target())
+                    .text(entry.owner())
+                    .text(entry.group())
+                    .toBytes()));
+        }
+        id.add(content::read, manifestBytes, content.sizeBytes());
+        return id.finish().substring(0, FINGERPRINT_DIGITS);
     }
 
     private Content content(String digest) {

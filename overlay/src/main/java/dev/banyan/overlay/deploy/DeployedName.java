@@ -6,7 +6,9 @@ import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Lineage;
+import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
@@ -31,10 +33,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The versions of one deployed name in a receive directory. Blocking; any thread. */
 final class DeployedName {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeployedName.class);
 
     private final Versions versions;
     private final FileOpener opener;
@@ -88,14 +93,21 @@ final class DeployedName {
                 .isPresent();
     }
 
-    /** Reads the copies of a version until one proves intact, and records their modifications. */
-    void verify(VersionId id) throws IOException {
+    /** Reads the copies of a version until one proves intact, and records their modifications. Returns one that cannot be recorded. */
+    Optional<String> verify(VersionId id) throws IOException {
         Set<Integer> read = new HashSet<>();
         for (Optional<StoredVersion> next = versions.best(id);
                 next.isPresent() && read.add(next.get().number());
                 next = versions.best(id)) {
-            next.get().recordModification(Integrity.damage(next.get(), opener));
+            Optional<String> damage = Integrity.damage(next.get(), opener);
+            try {
+                next.get().recordModification(damage);
+            } catch (IOException e) {
+                LOG.warn("cannot record the condition of {}: {}", next.get().directory(), e.toString());
+                return damage;
+            }
         }
+        return Optional.empty();
     }
 
     /**
@@ -108,9 +120,7 @@ final class DeployedName {
         versions.requireName();
 
         versions.identify(id.manifest());
-        if (verify) {
-            verify(id);
-        }
+        Optional<String> unrecorded = verify ? verify(id) : Optional.empty();
         Optional<StoredVersion> best = versions.best(id);
         Optional<StoredVersion> current = versions.current();
         for (String shared : content.shared()) {
@@ -127,7 +137,7 @@ final class DeployedName {
         if (best.isEmpty()) {
             return new Inspection(Inspection.Presence.MISSING, false, "", sent);
         }
-        Optional<String> modification = best.get().modification();
+        Optional<String> modification = best.get().modification().or(() -> unrecorded);
         boolean isCurrent =
                 current.map(StoredVersion::number).equals(Optional.of(best.get().number()))
                         && new SharedPaths(best.get().directory()).areLinked(content.shared());
@@ -157,21 +167,17 @@ final class DeployedName {
      * @param activation identifies the activation in the history of the name
      * @return the directory or file to which the name points
      */
-    Path activate(Content content, int keepVersions, String activation) throws IOException {
-        StoredVersion version = versions.best(idOf(content))
-                .orElseThrow(() -> new StoreException(
-                        StoreException.Kind.IO,
-                        "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
+    Path activate(Content content, Intent intent, String activation) throws IOException {
+        StoredVersion version = stored(content);
         // Not under the lock, because shared storage may have to be copied.
-        new SharedPaths(version.directory())
-                .link(new SharedStorage(path(), opener), content.shared(), versions.current());
-        version.exposeFile(content.file());
+        link(version, content, intent);
         synchronized (versions.lock()) {
             History history = versions.history();
             // Later than every release and rollback so far, so that none of them returns after the deployment has been
             // removed.
-            VersionMetadata deployed =
-                    version.metadata().deployed(keepVersions, history.applied().millis() + 1);
+            VersionMetadata deployed = version.metadata()
+                    .deployed(
+                            intent.strategy().keepVersions(), history.applied().millis() + 1);
             History next = history.release(deployed.asVersion(version.number(), clock.millis())
                     .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
             versions.activate(version, next);
@@ -181,13 +187,64 @@ final class DeployedName {
         return version.linkTarget();
     }
 
+    /** Makes a stored version usable without making it current, and returns its directory or file. */
+    Path prepare(Content content, Intent intent) throws IOException {
+        StoredVersion version = stored(content);
+        if (versions.current()
+                .filter(current -> current.number() == version.number())
+                .isEmpty()) {
+            link(version, content, intent);
+        }
+        return version.linkTarget();
+    }
+
+    private StoredVersion stored(Content content) throws IOException {
+        return versions.best(idOf(content))
+                .orElseThrow(() -> new StoreException(
+                        StoreException.Kind.IO,
+                        "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
+    }
+
+    /** Links the version's own shared paths, and those that are shared now, which an earlier version or another deployer may not know. */
+    private void link(StoredVersion version, Content content, Intent intent) throws IOException {
+        Optional<StoredVersion> running = versions.current();
+        SharedPaths paths = new SharedPaths(version.directory());
+        SharedStorage storage = new SharedStorage(path(), opener);
+        boolean isNew = intent.kind() == Intent.Kind.DEPLOY && intent.desired().equals(content);
+        Sharing all = Sharing.NONE.share(content.shared());
+        if (content.file().isEmpty()) {
+            List<String> linked = running.isEmpty()
+                    ? List.of()
+                    : new SharedPaths(running.get().directory()).linked();
+            all = all.share(Sharing.minus(linked, intent.sharing().unshared()))
+                    .share(
+                            intent.kind() == Intent.Kind.ROLLBACK
+                                    ? intent.sharing().shared()
+                                    : List.of());
+        }
+        try {
+            paths.link(storage, all.shared(), running);
+        } catch (IOException e) {
+            if (isNew || all.shared().equals(content.shared())) {
+                throw e;
+            }
+            // A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
+            LOG.warn(
+                    "cannot link {} into {}: {}",
+                    Sharing.minus(all.shared(), content.shared()),
+                    version.directory(),
+                    e.toString());
+            paths.link(storage, content.shared(), running);
+        }
+        version.exposeFile(content.file());
+    }
+
     /** A rollback must work on a full disk. */
     private void record(StoredVersion version, VersionMetadata metadata) {
         try {
             versions.rewrite(version, metadata);
         } catch (IOException e) {
-            LoggerFactory.getLogger(DeployedName.class)
-                    .warn("cannot record the activation of {}: {}", version.directory(), e.toString());
+            LOG.warn("cannot record the activation of {}: {}", version.directory(), e.toString());
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Lineage;
+import dev.banyan.overlay.deploy.core.Migrator;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.store.JsonFile;
 import dev.banyan.overlay.release.store.VersionLayout;
@@ -22,20 +24,35 @@ import org.slf4j.LoggerFactory;
  * @param pinned the versions that are not pruned
  */
 public record DeploymentFile(
-        int format, String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
+        int format,
+        String group,
+        List<Content> pinned,
+        Optional<Installed> installed,
+        Lineage lineage,
+        String environment,
+        List<Migrator.Run> migrations) {
+    /** Fields that earlier releases can ignore do not change it. */
     private static final int FORMAT = 1;
+
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
 
     public DeploymentFile {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(lineage, "lineage");
         pinned = List.copyOf(pinned);
+        // Absent in the files of earlier releases.
+        environment = Objects.requireNonNullElse(environment, "");
+        migrations = List.copyOf(Objects.requireNonNullElse(migrations, List.of()));
     }
 
     /** A file in the current format. */
-    public static DeploymentFile of(
-            String group, List<Content> pinned, Optional<Installed> installed, Lineage lineage) {
-        return new DeploymentFile(FORMAT, group, pinned, installed, lineage);
+    public static DeploymentFile of(String group, List<Content> pinned, Follower.Stored state) {
+        return new DeploymentFile(
+                FORMAT, group, pinned, state.installed(), state.lineage(), state.environment(), state.migrations());
+    }
+
+    Follower.Stored state() {
+        return new Follower.Stored(installed, lineage, environment, migrations);
     }
 
     /** Whether the deployment still claims the name. After a removal, the file holds only the lineage. */

@@ -3,24 +3,26 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.records.RecordService;
+import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.Revocation;
+import java.lang.ref.SoftReference;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,20 +30,26 @@ import org.slf4j.LoggerFactory;
 /** The ledgers in a node's durable records, for all its groups. Thread-safe; only {@link #write} and {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
-    private static final String PREFIX = "deploy/";
-
-    /** Records of unauthorised authors that one request decodes. They are only displayed. */
+    /** The deployments of unauthorised authors are only displayed, so only this many of their records are decoded. */
     private static final int FOREIGN_MAX = 256;
 
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
 
-    /** By key and author. */
-    private final Map<String, Map<String, DurableRecord>> records = new ConcurrentSkipListMap<>();
+    private final Map<RecordId, DurableRecord> records = new ConcurrentSkipListMap<>();
 
-    /** The decoded records of the authorised authors and of this node. */
-    private final Map<RecordId, LedgerCodec.Entry> decoded = new ConcurrentHashMap<>();
+    /** All keys that count towards this node's quota. */
+    private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
+
+    /** The last revocation of each name. */
+    private final Map<String, Revocation> revocations = new ConcurrentHashMap<>();
+
+    /** The records of the authorised authors and of this node. */
+    private final LedgerIndex index = new LedgerIndex();
+
+    /** The other records; cleared when one of them changes. Guarded by {@code this}. */
+    private SoftReference<LedgerIndex> foreign = new SoftReference<>(null);
 
     private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
 
@@ -58,27 +66,31 @@ public final class DeploymentRecords {
         return settings;
     }
 
-    private static String key(String group, String name) {
-        return PREFIX + group + "/" + Sha256.hex(name);
-    }
-
     private synchronized void changed(RecordId id, Optional<DurableRecord> record) {
-        if (!id.key().startsWith(PREFIX)) {
+        record.flatMap(RecordSignatures::revocationIn)
+                .ifPresent(revocation -> revocations.merge(
+                        revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));
+        if (id.author().equals(self)) {
+            record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
+        }
+        if (!id.key().startsWith(LedgerIndex.PREFIX)) {
             return;
         }
-        Map<String, DurableRecord> byAuthor = records.computeIfAbsent(id.key(), key -> new ConcurrentSkipListMap<>());
-        record.ifPresentOrElse(stored -> byAuthor.put(id.author(), stored), () -> byAuthor.remove(id.author()));
-        if (byAuthor.isEmpty()) {
-            records.remove(id.key());
-        }
+        record.ifPresentOrElse(stored -> records.put(id, stored), () -> records.remove(id));
         if (isTrusted(id.author())) {
-            LedgerCodec.Entry next =
-                    record.flatMap(stored -> decode(stored, true)).orElse(null);
-            LedgerCodec.Entry before = next == null ? decoded.remove(id) : decoded.put(id, next);
-            Optional.ofNullable(next == null ? before : next)
-                    .ifPresent(entry ->
-                            listeners.getOrDefault(entry.group(), name -> {}).accept(entry.name()));
+            index.put(id, record.flatMap(stored -> decode(stored, true)))
+                    .forEach(name ->
+                            listeners.getOrDefault(name.group(), ignored -> {}).accept(name.name()));
+        } else {
+            foreign.clear();
         }
+    }
+
+    /** When a member was last revoked; empty if it never was, or a new machine has replaced it. */
+    Optional<Instant> revokedAt(String member) {
+        return Optional.ofNullable(revocations.get(CertificateNames.normalized(member)))
+                .filter(revocation -> !revocation.replaced())
+                .map(Revocation::at);
     }
 
     private boolean isTrusted(String author) {
@@ -87,9 +99,7 @@ public final class DeploymentRecords {
 
     private static Optional<LedgerCodec.Entry> decode(DurableRecord record, boolean warns) {
         try {
-            return Optional.of(LedgerCodec.decode(record.body()))
-                    .filter(entry ->
-                            key(entry.group(), entry.name()).equals(record.id().key()));
+            return Optional.of(LedgerCodec.decode(record.body()));
         } catch (IllegalArgumentException e) {
             if (warns) {
                 LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
@@ -107,100 +117,107 @@ public final class DeploymentRecords {
         listeners.remove(group, listener);
     }
 
-    /** The ledger that this member follows. */
-    Ledger followed(String group, String name) {
-        return merged(group, name, settings::follows);
+    /** The ledgers that this member follows, by environment. */
+    SortedMap<String, Ledger> followed(String group, String name) {
+        return index.ledgers(group, name, id -> settings.follows(id.author()));
     }
 
-    /** The ledger on which this node's commands build: the followed one, and its own. */
-    Ledger trusted(String group, String name) {
-        return merged(group, name, author -> true);
+    /** The ledgers on which this node's commands build: the followed ones, and its own. */
+    SortedMap<String, Ledger> trusted(String group, String name) {
+        return index.ledgers(group, name, id -> true);
     }
 
     /** The last generation of each author that this member follows. */
-    List<Generation> heads(String group, String name) {
-        return ledgers(group, name, settings::follows)
-                .flatMap(ledger -> ledger.head().stream())
+    List<Generation> heads(String group, DeploymentKey key) {
+        return index.heads(group, key, id -> settings.follows(id.author()));
+    }
+
+    /** The ledgers to display: for each environment the trusted one or, if there is none, whatever other nodes have written. */
+    SortedMap<String, Ledger> displayed(String group, String name) {
+        SortedMap<String, Ledger> all = foreign().ledgers(group, name, id -> true);
+        all.putAll(trusted(group, name));
+        return all;
+    }
+
+    private synchronized LedgerIndex foreign() {
+        LedgerIndex known = foreign.get();
+        if (known != null) {
+            return known;
+        }
+        LedgerIndex fresh = new LedgerIndex();
+        records.values().stream()
+                .filter(record -> !isTrusted(record.id().author()))
+                .limit(FOREIGN_MAX)
+                .forEach(record -> fresh.put(record.id(), decode(record, false)));
+        foreign = new SoftReference<>(fresh);
+        return fresh;
+    }
+
+    /** The names with a trusted ledger or tombstone. */
+    List<String> trustedNames(String group) {
+        return index.names(group);
+    }
+
+    /** The deployments with a trusted record of their own. */
+    List<DeploymentKey> trustedKeys(String group) {
+        return index.keys(group);
+    }
+
+    /** The deployments with a record to display, sorted. */
+    List<DeploymentKey> displayedKeys(String group) {
+        return Stream.concat(index.keys(group).stream(), foreign().keys(group).stream())
+                .distinct()
+                .sorted()
                 .toList();
     }
 
-    private Ledger merged(String group, String name, Predicate<String> authors) {
-        return ledgers(group, name, authors).reduce(Ledger::merge).orElse(Ledger.EMPTY);
+    private LedgerIndex.Slot slot(String group, DeploymentKey key) {
+        return index.slot(self, group, key, ownKeys.size() < RecordTable.QUOTA)
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "cannot record " + key + ": " + self + " has reached its limit of " + RecordTable.QUOTA
+                                        + " deployments at a time; remove one of them with 'banyan deployments remove', or use another deployer"));
     }
 
-    private Stream<Ledger> ledgers(String group, String name, Predicate<String> authors) {
-        String key = key(group, name);
-        return records.getOrDefault(key, Map.of()).keySet().stream()
-                .filter(authors)
-                .flatMap(author -> Stream.ofNullable(decoded.get(new RecordId(author, key))))
-                .map(LedgerCodec.Entry::ledger);
+    /** Whether this node would store a deployment in the record of a removed one, where earlier releases do not find it. Throws if it has no record left. */
+    boolean reusesRecord(String group, DeploymentKey key) {
+        return !slot(group, key).key().equals(LedgerIndex.homeKey(group, key));
     }
 
-    /** The ledger to display: the trusted one or, if that is empty, whatever other nodes have written. */
-    Ledger displayed(String group, String name) {
-        Ledger trusted = trusted(group, name);
-        return trusted.head().isPresent()
-                ? trusted
-                : foreign(Stream.ofNullable(records.get(key(group, name))))
-                        .map(LedgerCodec.Entry::ledger)
-                        .reduce(Ledger.EMPTY, Ledger::merge);
-    }
-
-    private Stream<LedgerCodec.Entry> foreign(Stream<Map<String, DurableRecord>> slots) {
-        return slots.flatMap(byAuthor -> byAuthor.values().stream())
-                .filter(record -> !isTrusted(record.id().author()))
-                .limit(FOREIGN_MAX)
-                .flatMap(record -> decode(record, false).stream());
-    }
-
-    /** The names with a trusted ledger. */
-    Set<String> trustedNames(String group) {
-        return names(group, decoded.values().stream());
-    }
-
-    /** The names with a ledger to display, sorted. */
-    Set<String> displayedNames(String group) {
-        return names(group, Stream.concat(decoded.values().stream(), foreign(records.values().stream())));
-    }
-
-    private static Set<String> names(String group, Stream<LedgerCodec.Entry> entries) {
-        return entries.filter(entry -> entry.group().equals(group))
-                .map(LedgerCodec.Entry::name)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** Signs and stores this node's ledger of a name. */
-    void write(String group, String name, Ledger ledger) {
-        try {
-            service.write(
-                            key(group, name),
-                            LedgerCodec.encode(new LedgerCodec.Entry(group, name, ledger)),
-                            self::equals)
-                    .orTimeout(1, TimeUnit.MINUTES)
-                    .join();
-        } catch (CompletionException e) {
-            throw new OverlayException(
-                    "cannot record the deployment of " + name + ": "
-                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                    e);
+    /** Signs and stores this node's ledger of a deployment. */
+    void write(String group, DeploymentKey key, Ledger ledger) {
+        // Two groups must not choose the same record.
+        synchronized (ownKeys) {
+            LedgerIndex.Slot slot = slot(group, key);
+            byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
+            // A record that members cannot read would end the deployment.
+            LedgerCodec.decode(body);
+            try {
+                service.write(slot.key(), body, self::equals)
+                        .orTimeout(1, TimeUnit.MINUTES)
+                        .join();
+            } catch (CompletionException e) {
+                throw new OverlayException(
+                        "cannot record the deployment of " + key + ": "
+                                + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                        e);
+            }
         }
     }
 
     /** On a deployer, signs a ledger again if new members would refuse part of it, because its CA is no longer trusted. */
-    void renewSignatures(String group, String name) {
-        String key = key(group, name);
-        Map<String, DurableRecord> slots = records.getOrDefault(key, Map.of());
-        if (slots.containsKey(self) || settings.follows(self)) {
-            Ledger ledger = trusted(group, name);
-            Ledger accepted = merged(
+    void renewSignatures(String group, DeploymentKey key) {
+        if (settings.follows(self)
+                || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {
+            Ledger ledger = trusted(group, key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+            Ledger accepted = new Ledger(index.heads(
                     group,
-                    name,
-                    author -> isTrusted(author)
-                            && Optional.ofNullable(slots.get(author))
-                                    .filter(service::isValid)
-                                    .isPresent());
+                    key,
+                    id -> Optional.ofNullable(records.get(id))
+                            .filter(service::isValid)
+                            .isPresent()));
             if (!accepted.head().map(Generation::token).equals(ledger.head().map(Generation::token))) {
-                write(group, name, ledger);
+                write(group, key, ledger);
             }
         }
     }

@@ -2,19 +2,18 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
-import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
-import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.deploy.core.Permits;
 import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.VersionSupply;
@@ -23,16 +22,14 @@ import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,14 +39,14 @@ final class FollowerRunner implements Follower.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRunner.class);
 
     /** The state that other threads read. */
-    private record Published(
-            Report report, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking, boolean isTarget) {}
+    private record Published(Standing standing, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking) {}
 
     private final DeployContext context;
     private final RootRequests root;
     private final String name;
     private final DeployedName versions;
     private final Follower follower;
+    private final MemberPrograms programs;
     private final Set<String> receiving = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean verifyRequested = new AtomicBoolean();
 
@@ -57,11 +54,14 @@ final class FollowerRunner implements Follower.Actions {
     private final Optional<String> conflict;
 
     private DeploymentFile stored;
+
+    /** Whether the last write of {@link #stored} has failed. */
+    private boolean unwritten;
+
     private List<Content> deployed = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
-    private volatile Published published =
-            new Published(Report.of(Report.State.BEHIND, ""), Map.of(), List.of(), false);
+    private volatile Published published;
 
     FollowerRunner(DeployContext context, RootRequests root, String name, DeployedName versions) throws IOException {
         this.context = context;
@@ -74,16 +74,11 @@ final class FollowerRunner implements Follower.Actions {
                 .map(other -> name + " is deployed in group " + other.group()
                         + " too; remove that deployment, or use another receive directory");
         this.stored = file.filter(own -> own.group().equals(group))
-                .orElseGet(() -> DeploymentFile.of(group, List.of(), Optional.empty(), Lineage.NONE));
-        DeploySettings settings = context.settings();
-        this.follower = new Follower(
-                now(),
-                context.self(),
-                new Follower.Programs(
-                        settings.hasHook(), !settings.healthCheck().isEmpty()),
-                stored.installed(),
-                stored.lineage(),
-                this);
+                .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
+        this.follower = new Follower(now(), context.self(), context.settings().programs(), stored.state(), this);
+        this.programs =
+                new MemberPrograms(context, versions, () -> follower.stored().environment());
+        this.published = new Published(follower.standing(now()), Map.of(), List.of());
     }
 
     private long now() {
@@ -95,27 +90,40 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     /** Applies the records and labels as they are now. */
-    void update(Ledger followed, List<Generation> heads, Predicate<String> matches) {
+    void update(Environments followed) {
         // A deployer retains its versions for the others, even if it is no target.
-        Ledger trusted = context.trusted(name);
-        deployed = trusted.retained();
-        follower.update(followed, heads, matches);
-        // Copies that were only stored, such as a deployer's, are of no use after a removal.
+        deployed = context.trusted(name).values().stream()
+                .flatMap(ledger -> ledger.retained().stream())
+                .toList();
+        follower.update(
+                followed,
+                environment -> context.records().heads(context.host().group(), new DeploymentKey(name, environment)));
         boolean wasOnlyStored = stored.isInUse() && stored.installed().isEmpty();
         reconcile();
-        if (wasOnlyStored
-                && trusted.head().filter(head -> head.intent().removes()).isPresent()) {
+        if (wasOnlyStored) {
+            deleteIfRemoved();
+        }
+    }
+
+    /** Copies that were only stored, such as a deployer's, are of no use after a removal. */
+    private void deleteIfRemoved() {
+        Collection<Ledger> ledgers = context.trusted(name).values();
+        if (!ledgers.isEmpty()
+                && ledgers.stream().allMatch(ledger -> ledger.live().isEmpty())) {
             delete(false);
         }
     }
 
-    /** Any thread. */
-    boolean isTarget() {
-        return published.isTarget();
+    /** Whether the name is not deployed, and nothing remains to be done for it. */
+    boolean isFinished() {
+        return deployed.isEmpty() && follower.isIdle() && receiving.isEmpty() && !unwritten;
     }
 
     /** Checks the link and the presence of the versions. */
     void refresh() {
+        if (unwritten) {
+            write();
+        }
         follower.refresh(false);
         reconcile();
     }
@@ -132,9 +140,14 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     /** Any thread. */
-    Report report() {
+    Standing standing() {
         boolean isRequested = verifyRequested.get();
-        return published.report().with(Report.Flag.VERIFYING, isRequested);
+        Standing last = published.standing();
+        return new Standing(
+                last.environments(),
+                last.environment(),
+                last.isTarget(),
+                last.report().with(Report.Flag.VERIFYING, isRequested));
     }
 
     /** Any thread. */
@@ -176,6 +189,7 @@ final class FollowerRunner implements Follower.Actions {
                     follower.received(now(), content, header.source().name(), failure);
                     reconcile();
                     receiving.remove(content.digest());
+                    deleteIfRemoved();
                 });
             }
         });
@@ -191,10 +205,12 @@ final class FollowerRunner implements Follower.Actions {
     private void reconcile() {
         long nowNanos = now();
         long nextNanos = follower.reconcile(nowNanos);
-        store(stored.installed());
+        store();
         Map<Content, SupplyPlan.Demand> demands = new HashMap<>();
         follower.pinned().forEach(content -> demands.put(content, follower.demand(nowNanos, content.version())));
-        published = new Published(follower.report(nowNanos), demands, follower.lacking(), follower.isTarget());
+        Standing standing = follower.standing(nowNanos);
+        logHealth(published.standing().report(), standing.report());
+        published = new Published(standing, demands, follower.lacking());
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
             context.thread().later(nextNanos - nowNanos, () -> {
@@ -206,14 +222,21 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    private void store(Optional<Installed> installed) {
+    private void logHealth(Report before, Report after) {
+        if (after.is(Report.Flag.UNHEALTHY) && !before.is(Report.Flag.UNHEALTHY)) {
+            LOG.warn("{} is unhealthy: {} {}", name, after.detail(), after.output());
+        } else if (before.is(Report.Flag.UNHEALTHY) && after.state().hasPassed()) {
+            LOG.info("{} is healthy again", name);
+        }
+    }
+
+    private void store() {
         DeploymentFile next = DeploymentFile.of(
                 stored.group(),
                 Stream.concat(deployed.stream(), follower.pinned().stream())
                         .distinct()
                         .toList(),
-                installed,
-                follower.lineage());
+                follower.stored());
         if (!next.equals(stored)) {
             stored = next;
             write();
@@ -225,7 +248,9 @@ final class FollowerRunner implements Follower.Actions {
             if (conflict.isEmpty()) {
                 versions.store(stored);
             }
+            unwritten = false;
         } catch (IOException e) {
+            unwritten = true;
             LOG.warn(
                     "cannot store the deployment state of {}, so its hook may run again after a restart: {}",
                     versions.path(),
@@ -287,68 +312,47 @@ final class FollowerRunner implements Follower.Actions {
                     installed.detail(),
                     installed.output());
         }
-        store(Optional.of(installed));
+        store();
     }
 
     @Override
     public void activate(Installed installed, Intent intent) {
-        String version = installed.content().version();
-        Consumer<Follower.Result> done = result -> input(() -> follower.activated(now(), result));
-        LOG.info(
-                "activating version {} of {} (generation {} from {})",
-                VersionId.abbreviate(version),
-                name,
-                intent.number(),
-                intent.author());
-        Callbacks.POOL.execute(() -> {
-            try {
-                Path linked = versions.activate(
-                        installed.content(),
-                        intent.strategy().keepVersions(),
-                        intent.author() + "/deployment/" + UUID.randomUUID());
-                if (installed.run().isEmpty() || !context.settings().hasHook()) {
-                    done.accept(Follower.Result.OK);
-                } else {
-                    context.storage()
-                            .hooks()
-                            .runDeployed(
-                                    installed.run(),
-                                    intent.author(),
-                                    versions.path(),
-                                    linked,
-                                    version,
-                                    run -> done.accept(result("the hook", run)));
-                }
-            } catch (IOException e) {
-                done.accept(new Follower.Result(
-                        String.valueOf(StoreException.of("activate", versions.path(), e)
-                                .getMessage()),
-                        List.of()));
-            } catch (RuntimeException e) {
-                LOG.error("cannot activate {}", versions.path(), e);
-                done.accept(new Follower.Result("cannot activate " + versions.path() + ": " + e, List.of()));
-            }
-        });
+        programs.activate(installed, intent, this::activated);
     }
 
     @Override
-    public void check(Installed installed, Intent intent) {
-        context.storage()
-                .hooks()
-                .check(
-                        context.settings().healthCheck(),
-                        intent.author(),
-                        versions.path(),
-                        installed.content().version(),
-                        run -> input(() -> follower.checked(now(), result("the health check", run))));
+    public void run(Follower.Program hook, Installed installed, Intent intent) {
+        programs.run(hook, installed, intent, this::activated);
     }
 
-    private static Follower.Result result(String program, HookRun run) {
-        return run.worked()
-                ? Follower.Result.OK
-                : new Follower.Result(
-                        program + " failed" + (run.exitCode() < 0 ? "" : " with exit code " + run.exitCode()),
-                        run.output());
+    private void activated(Follower.Result result) {
+        input(() -> follower.activated(now(), result));
+    }
+
+    @Override
+    public void cancel() {
+        programs.cancel();
+    }
+
+    @Override
+    public void migrate(Intent intent, String previousVersion) {
+        store();
+        if (unwritten) {
+            input(() -> follower.migrated(
+                    new Follower.Result(
+                            "the migration did not run, because its start cannot be recorded in " + versions.path()
+                                    + ".versions",
+                            List.of()),
+                    true));
+        } else {
+            programs.migrate(
+                    intent, previousVersion, (result, isKnown) -> input(() -> follower.migrated(result, isKnown)));
+        }
+    }
+
+    @Override
+    public void check(long number, Installed installed, Intent intent) {
+        programs.check(installed, intent, result -> input(() -> follower.checked(now(), number, result)));
     }
 
     @Override
@@ -357,7 +361,7 @@ final class FollowerRunner implements Follower.Actions {
         if (deleteFiles) {
             delete(true);
         }
-        store(Optional.empty());
+        store();
     }
 
     /** @param evenIfCurrent false to delete only copies that were stored but never activated, such as a deployer's */

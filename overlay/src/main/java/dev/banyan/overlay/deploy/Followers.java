@@ -1,9 +1,9 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.deploy.core.Generation;
-import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +73,7 @@ final class Followers {
         context.records().unlisten(context.host().group(), listener);
     }
 
-    private Set<String> names() {
+    private List<String> names() {
         return context.records().trustedNames(context.host().group());
     }
 
@@ -100,13 +100,16 @@ final class Followers {
             FollowerRunner runner = runners.get(name);
             if (runner == null || !runner.path().equals(versions.path())) {
                 if (runner != null) {
-                    runner.update(Ledger.EMPTY, List.of(), selector -> false);
+                    runner.update(Environments.NONE);
                 }
                 runner = new FollowerRunner(context, root, name, versions);
+            }
+            runner.update(followed(name));
+            if (runner.isFinished()) {
+                runners.remove(name);
+            } else {
                 runners.put(name, runner);
             }
-            Ledger followed = followed(name);
-            runner.update(followed, context.records().heads(context.host().group(), name), this::matches);
         } catch (IOException | InvalidPathException e) {
             LOG.warn(
                     "cannot follow the deployment of {}: {}; retrying in {}",
@@ -122,13 +125,16 @@ final class Followers {
 
     private void refresh() {
         refreshing = false;
-        names().forEach(this::update);
+        List<DeploymentKey> keys = context.records().trustedKeys(context.host().group());
+        Stream.concat(keys.stream().map(DeploymentKey::name), List.copyOf(runners.keySet()).stream())
+                .distinct()
+                .forEach(this::update);
         runners.values().forEach(FollowerRunner::refresh);
-        names().forEach(name -> context.records().renewSignatures(context.host().group(), name));
+        keys.forEach(key -> context.records().renewSignatures(context.host().group(), key));
     }
 
-    private Ledger followed(String name) {
-        return context.records().followed(context.host().group(), name);
+    private Environments followed(String name) {
+        return new Environments(context.records().followed(context.host().group(), name), this::matches);
     }
 
     private boolean matches(String selector) {
@@ -136,9 +142,15 @@ final class Followers {
                 && DeployContext.matches(selector, context.host().labels());
     }
 
-    private boolean isTarget(String name, Generation head) {
+    private Standing standing(String name) {
         FollowerRunner runner = runners.get(name);
-        return matches(head.selector()) || (head.reverts() && runner != null && runner.isTarget());
+        return runner != null
+                ? runner.standing()
+                : new Standing(
+                        new Environments(new TreeMap<>(), this::matches),
+                        "",
+                        false,
+                        context.settings().programs().describe(Report.of(Report.State.BEHIND, "")));
     }
 
     private boolean follows(Path directory, String name) {
@@ -151,43 +163,43 @@ final class Followers {
 
     /** Whether this member follows a deployment of the name. */
     private boolean follows(String name) {
-        return !context.settings().from().isEmpty()
-                && followed(name).live().filter(head -> isTarget(name, head)).isPresent();
+        Environments followed = followed(name);
+        Standing standing = standing(name);
+        return !followed.selecting().isEmpty()
+                || (standing.isTarget()
+                        && !standing.report().is(Report.Flag.STRANDED)
+                        && followed.ledger(standing.environment()).live().isPresent());
     }
 
     Report report(DeployMessages.Probe probe) {
+        DeploymentKey key = probe.key();
         boolean isForAll = probe.selector().isEmpty();
-        if (!DeployContext.matches(probe.selector(), context.host().labels())
-                && followed(probe.name())
-                        .live()
-                        .filter(head -> head.selector().equals(probe.selector()) && isTarget(probe.name(), head))
-                        .isEmpty()) {
-            return Report.of(Report.State.OTHER, "");
-        }
         if (context.storage().directory().isEmpty()) {
             return isForAll
+                            || !DeployContext.matches(
+                                    probe.selector(), context.host().labels())
                     ? Report.of(Report.State.OTHER, "")
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
-        if (!context.settings().follows(probe.author())) {
-            boolean isDeployer = probe.author().equals(context.self())
-                    || context.trusted(probe.name()).generations().stream()
-                            .anyMatch(one -> one.intent().author().equals(context.self()));
-            return isForAll && isDeployer && !follows(probe.name())
-                    ? Report.of(Report.State.OTHER, "")
-                    : Report.of(
-                            Report.State.REFUSED,
-                            "banyan.deploy.from does not name " + probe.author() + " there; add it");
-        }
-        FollowerRunner runner = runners.get(probe.name());
-        if (runner == null) {
-            return Report.of(Report.State.BEHIND, "")
-                    .with(Report.Flag.CHECKED, context.settings().runsPrograms());
-        }
-        if (probe.verify()) {
+        boolean isAuthorised = context.settings().follows(probe.author());
+        FollowerRunner runner = runners.get(key.name());
+        if (probe.verify()
+                && isAuthorised
+                && runner != null
+                && runner.standing().in(key.environment()).isPresent()) {
             runner.verify();
         }
-        return runner.report();
+        Report report = standing(key.name()).respond(key.environment(), probe.selector(), probe.scope());
+        if (isAuthorised || report.state() == Report.State.OTHER) {
+            return report;
+        }
+        boolean isDeployer = probe.author().equals(context.self())
+                || context.trusted(key).generations().stream()
+                        .anyMatch(one -> one.intent().author().equals(context.self()));
+        return isForAll && isDeployer && !follows(key.name())
+                ? Report.of(Report.State.OTHER, "")
+                : Report.of(
+                        Report.State.REFUSED, "banyan.deploy.from does not name " + probe.author() + " there; add it");
     }
 
     SupplyPlan.Demand demand(DeployMessages.Want want) {
@@ -197,7 +209,9 @@ final class Followers {
                 && !context.settings().from().isEmpty()
                 && (runner == null
                         || changed.contains(want.name())
-                        || followed(want.name()).find(want.generation()).isEmpty());
+                        || followed(want.name()).ledgers().values().stream()
+                                .allMatch(
+                                        ledger -> ledger.find(want.generation()).isEmpty()));
         return isUndecided ? new SupplyPlan.Demand(SupplyPlan.Need.UNDECIDED, List.of()) : demand;
     }
 
@@ -211,25 +225,39 @@ final class Followers {
 
     /** This member's state in the deployments that it follows, by name. */
     List<NodeStatus.Deployment> summary() {
-        List<NodeStatus.Deployment> all = new ArrayList<>();
-        new TreeMap<>(runners)
-                .forEach((name, runner) -> followed(name)
-                        .live()
-                        .filter(head -> isTarget(name, head))
-                        .ifPresent(head -> {
-                            Report report = runner.report();
-                            boolean awaitsWave = report.state() == Report.State.STAGED
-                                    && !head.phase().isFinal();
-                            all.add(new NodeStatus.Deployment(
-                                    name,
-                                    head.intent().number(),
-                                    report.state().name(),
-                                    report.version(),
-                                    report.state() != Report.State.CURRENT
-                                            && report.state() != Report.State.UNCHANGED
-                                            && !awaitsWave,
-                                    !head.phase().isFinal()));
-                        }));
-        return all;
+        return new TreeMap<>(runners)
+                .entrySet().stream()
+                        .flatMap(runner ->
+                                summary(runner.getKey(), runner.getValue().standing()).stream())
+                        .toList();
+    }
+
+    private static Optional<NodeStatus.Deployment> summary(String name, Standing standing) {
+        List<String> selecting = standing.environments().selecting();
+        boolean overlaps = selecting.size() > 1;
+        String environment =
+                overlaps && !selecting.contains(standing.environment()) ? selecting.get(0) : standing.environment();
+        Report report = standing.report();
+        Report.State state = overlaps ? Report.State.REFUSED : report.state();
+        return standing.environments()
+                .ledger(environment)
+                .live()
+                .filter(head -> standing.isTarget() || overlaps)
+                .map(head -> {
+                    boolean isUnhealthy = report.is(Report.Flag.UNHEALTHY);
+                    boolean isAsDesired = state == Report.State.CURRENT
+                            || isUnhealthy
+                            || (state == Report.State.UNCHANGED && !report.is(Report.Flag.STRANDED))
+                            || (state == Report.State.STAGED && !head.phase().isFinal());
+                    return new NodeStatus.Deployment(
+                            name,
+                            head.intent().number(),
+                            state.name(),
+                            report.version(),
+                            !isAsDesired,
+                            !head.phase().isFinal(),
+                            environment,
+                            isUnhealthy);
+                });
     }
 }

@@ -12,6 +12,7 @@ import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -52,8 +54,15 @@ final class LedgerCodec {
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-    /** The content of a record. */
-    record Entry(String group, String name, Ledger ledger) {}
+    /** The part of a record that tombstones may take. */
+    private static final int TOMBSTONE_BYTES_MAX = 2 * 1024;
+
+    /**
+     * The content of a record.
+     *
+     * @param tombstones of the deployments that had this record before, the latest first
+     */
+    record Entry(String group, DeploymentKey key, Ledger ledger, List<Tombstone> tombstones) {}
 
     private LedgerCodec() {}
 
@@ -62,14 +71,16 @@ final class LedgerCodec {
         List<Generation> generations = entry.ledger().generations();
         for (int names = NAMES_MAX, count = generations.size(); count > 0; ) {
             int namesMax = names;
-            byte[] fields = new FieldWriter()
+            List<Generation> kept = generations.stream()
+                    .limit(count)
+                    .map(one -> one.with(one.progress().withTargetNames(namesMax)))
+                    .toList();
+            FieldWriter writer = new FieldWriter()
                     .text(entry.group())
-                    .text(entry.name())
-                    .list(
-                            generations.subList(0, count),
-                            (out, one) -> write(
-                                    write(out, one.intent()), one.progress().withTargetNames(namesMax)))
-                    .toBytes();
+                    .text(entry.key().encoded())
+                    .list(kept, (out, one) -> write(write(out, one.intent()), one.progress()));
+            LedgerExtension.write(writer, kept, entry.tombstones());
+            byte[] fields = writer.toBytes();
             byte[] body = new FieldWriter().text(FORMAT).bytes(deflate(fields)).toBytes();
             if (body.length <= BODY_BYTES_MAX && fields.length <= INFLATED_BYTES_MAX) {
                 return body;
@@ -77,8 +88,15 @@ final class LedgerCodec {
             count -= names == 0 ? 1 : 0;
             names /= 2;
         }
-        throw new OverlayException("the record of " + entry.name() + " exceeds " + BODY_BYTES_MAX
+        throw new OverlayException("the record of " + entry.key() + " exceeds " + BODY_BYTES_MAX
                 + " bytes; use fewer shared paths or a smaller batch");
+    }
+
+    /** Whether one record has room for these tombstones. */
+    static boolean fits(List<Tombstone> tombstones) {
+        return tombstones.size() <= Tombstone.COUNT_MAX
+                && deflate(LedgerExtension.write(new FieldWriter(), tombstones).toBytes()).length
+                        <= TOMBSTONE_BYTES_MAX;
     }
 
     static Entry decode(byte[] body) {
@@ -87,10 +105,11 @@ final class LedgerCodec {
             throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
         }
         FieldReader in = new FieldReader(inflate(outer.bytes()));
-        return new Entry(
+        return LedgerExtension.read(
+                in,
                 in.text(),
-                requireName(in.text()),
-                new Ledger(in.list(Ledger.GENERATIONS_MAX, one -> new Generation(intent(one), progress(one)))));
+                DeploymentKey.decode(in.text()),
+                in.list(Ledger.GENERATIONS_MAX, one -> new Generation(intent(one), progress(one))));
     }
 
     /** Returns the name of a deployment if it is valid. It must leave room for the suffixes of temporary files. */
@@ -134,9 +153,9 @@ final class LedgerCodec {
     }
 
     private static Intent intent(FieldReader in) {
-        Intent intent = new Intent(
+        return new Intent(
                 count(in),
-                in.text(),
+                id(in),
                 Intent.Kind.valueOf(in.text()),
                 node(in),
                 in.number(),
@@ -153,11 +172,16 @@ final class LedgerCodec {
                         in.flag(),
                         in.flag(),
                         new Strategy.Gate(duration(in), duration(in), count(in), in.flag(), count(in)),
-                        Math.min(count(in), DirectoryHeader.KEEP_VERSIONS_MAX)));
-        if (!ID.matcher(intent.id()).matches()) {
+                        Math.min(count(in), DirectoryHeader.KEEP_VERSIONS_MAX)),
+                Optional.empty());
+    }
+
+    static String id(FieldReader in) {
+        String id = in.text();
+        if (!ID.matcher(id).matches()) {
             throw new IllegalArgumentException("the ID of a generation is malformed");
         }
-        return intent;
+        return id;
     }
 
     static String selector(FieldReader in) {
@@ -178,16 +202,21 @@ final class LedgerCodec {
     }
 
     static Content content(FieldReader in) {
-        Content content = new Content(in.text(), in.text(), in.number(), in.flag(), in.text(), in.texts(NAMES_MAX));
+        Content content = new Content(in.text(), in.text(), in.number(), in.flag(), in.text(), shared(in));
         DirectoryHeader.requireDigest(content.manifest());
         DirectoryHeader.requireDigest(content.digest());
         if (!content.file().isEmpty()) {
             TransferHeader.requireFileName(content.file());
         }
-        if (!DeployOptions.defaults().withShared(content.shared()).shared().equals(content.shared())) {
+        return content;
+    }
+
+    static List<String> shared(FieldReader in) {
+        List<String> paths = in.texts(NAMES_MAX);
+        if (!DeployOptions.defaults().withShared(paths).shared().equals(paths)) {
             throw new IllegalArgumentException("the shared paths are malformed");
         }
-        return content;
+        return paths;
     }
 
     private static void write(FieldWriter out, Progress progress) {
@@ -232,7 +261,8 @@ final class LedgerCodec {
                 targets(in),
                 in.list(
                         Driver.FAILURES_MAX + 1,
-                        one -> new Failure(one.text(), count(one), one.text(), one.texts(HookRun.LINES_MAX))));
+                        one -> new Failure(one.text(), count(one), one.text(), one.texts(HookRun.LINES_MAX))),
+                Migration.UNSUPPORTED);
     }
 
     private static Targets targets(FieldReader in) {
@@ -254,7 +284,7 @@ final class LedgerCodec {
                 IntStream.range(0, hashes.limit()).mapToObj(hashes::get).toList());
     }
 
-    private static String node(FieldReader in) {
+    static String node(FieldReader in) {
         String name = in.text();
         if (!Names.NODE.matcher(name).matches()) {
             throw new IllegalArgumentException("a node name is malformed");
@@ -262,7 +292,7 @@ final class LedgerCodec {
         return name;
     }
 
-    private static int count(FieldReader in) {
+    static int count(FieldReader in) {
         long value = in.number();
         if (value < 0 || value > COUNTER_MAX) {
             throw new IllegalArgumentException("the number " + value + " is out of range");

@@ -3,6 +3,7 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.QueryResult;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.state.QueryService;
@@ -62,8 +63,9 @@ final class MemberSurveys {
     }
 
     /** The probe for the members' states in a generation. */
-    static DeployMessages.Probe probe(String name, Generation head, boolean verify) {
-        return new DeployMessages.Probe(name, head.progress().turn().driver(), head.selector(), verify);
+    static DeployMessages.Probe probe(DeploymentKey key, Generation head, boolean verify) {
+        return new DeployMessages.Probe(
+                key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope());
     }
 
     CompletableFuture<Survey> ask(DeployMessages.Probe probe) {
@@ -97,7 +99,11 @@ final class MemberSurveys {
         SortedMap<String, Report> reports = new TreeMap<>();
         result.answers().byMember().forEach((member, all) -> {
             if (index < all.size() && Names.NODE.matcher(member).matches()) {
-                reports.put(member, all.get(index));
+                Report report = all.get(index);
+                boolean isUnable = report.state().follows()
+                        && !report.is(Report.Flag.FORMAT_2)
+                        && !probe.key().environment().isEmpty();
+                reports.put(member, isUnable ? Report.of(Report.State.REFUSED, EARLIER_RELEASE) : report);
             }
         });
         // Its own response travels through the root too. If that is late, a driver must not conclude that it has
@@ -107,9 +113,11 @@ final class MemberSurveys {
                 .filter(member -> !result.failures().containsKey(member)
                         && Names.NODE.matcher(member).matches())
                 .forEach(member -> reports.put(member, Report.of(Report.State.REFUSED, EARLIER_RELEASE)));
+        Ledger ledger = context.displayed(probe.key());
+        ledger.head().ifPresent(head -> dropRevoked(head, reports));
         // Without a selector, the labels do not tell a deployer that is gone from a target. The record does.
         Set<String> deployers = probe.selector().isEmpty()
-                ? context.displayed(probe.name()).generations().stream()
+                ? ledger.generations().stream()
                         .map(one -> one.intent().author())
                         .collect(Collectors.toSet())
                 : Set.of();
@@ -120,12 +128,34 @@ final class MemberSurveys {
                 .flatMap(Collection::stream)
                 .filter(member -> !reports.containsKey(member)
                         && !deployers.contains(member)
+                        && context.records().revokedAt(member).isEmpty()
                         && Names.NODE.matcher(member).matches())
                 .filter(member ->
                         DeployContext.matches(probe.selector(), context.host().labelsOf(member)))
                 .distinct()
                 .sorted()
                 .toList();
-        return new Survey(reports, silent, context.host().sites());
+        return new Survey(
+                reports,
+                silent,
+                context.host().sites(),
+                (member, selector) -> DeployContext.matches(
+                        selector,
+                        member.equals(context.self())
+                                ? context.host().labels()
+                                : context.host().labelsOf(member)));
+    }
+
+    /** Responds for the revoked targets. A target of a generation that began after its revocation has been enrolled again. */
+    private void dropRevoked(Generation head, SortedMap<String, Report> reports) {
+        for (String member : head.progress().targets().missed().keySet()) {
+            if (!reports.containsKey(member)
+                    && context.records()
+                            .revokedAt(member)
+                            .filter(at -> at.toEpochMilli() >= head.intent().createdMillis())
+                            .isPresent()) {
+                reports.put(member, Report.of(Report.State.OTHER, "").with(Report.Flag.FORMAT_2, true));
+            }
+        }
     }
 }

@@ -3,46 +3,75 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Rollback;
+import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.deploy.core.Strategy;
-import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.WavePlanner;
 import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.store.SharedPaths;
+import dev.banyan.overlay.text.NameList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Executes the commands that change a ledger, after checking that the members would follow them. Thread-safe; no method blocks. */
 final class OperatorCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int NAMES_MAX = 5;
 
     private final DeployContext context;
     private final MemberSurveys surveys;
     private final Rollouts rollouts;
     private final ContentSupply supply;
 
-    /** A rollout that has started, with the warnings about its content. */
+    /** A generation that a command has started or continued, with warnings. */
     record Started(String generation, List<String> notes) {}
 
+    /**
+     * A deployment that has passed the checks that need no content.
+     *
+     * @param selector as given, or that of the environment
+     */
+    record Request(DeploymentKey key, String selector, DeployOptions options, Survey survey) {}
+
+    /** A version to deploy, with the options that depend on its origin, and warnings. */
+    record Build(
+            Content content,
+            String fingerprint,
+            long contentBytes,
+            Strategy strategy,
+            String message,
+            List<String> notes) {}
+
+    /** Provides the version of a deployment. */
     @FunctionalInterface
-    private interface SourceUse<T> {
-        CompletionStage<T> apply(DeploySource source, Survey survey) throws IOException;
+    interface Origin {
+        CompletionStage<Build> get(Request request, boolean isDryRun);
     }
 
     OperatorCommands(DeployContext context, MemberSurveys surveys, Rollouts rollouts, ContentSupply supply) {
@@ -54,10 +83,6 @@ final class OperatorCommands {
 
     static Commands.Stamp stamp(String message) {
         return new Commands.Stamp(HexFormat.of().toHexDigits(RANDOM.nextLong()), System.currentTimeMillis(), message);
-    }
-
-    private static String selector(DeployOptions options) {
-        return options.selector().map(Selector::toString).orElse("");
     }
 
     private static Strategy strategy(DeployOptions options) {
@@ -74,172 +99,299 @@ final class OperatorCommands {
                         options.maxFailures(),
                         options.rollbackOnFailure(),
                         options.minReachable()),
-                options.directory().keepVersions());
+                options.directory().keepVersions(),
+                options.bake());
     }
 
-    CompletableFuture<Started> deploy(Path path, String name, DeployOptions options) {
-        return withSource(path, name, options, (source, survey) -> {
-            Path directory = context.directory()
-                    .orElseThrow(
-                            () -> new OverlayException(
-                                    "cannot deploy " + name
-                                            + ": this node has nowhere to keep the version; set banyan.state-directory or banyan.bulk.receive-directory"));
-            Content content = source.store(
-                    context.storage().directories(),
-                    directory,
-                    name,
-                    context.host().self());
-            List<String> notes = notes(name, source, survey);
-            return execute(
-                            name,
-                            selector(options),
-                            commands -> commands.deploy(
-                                    stamp(options.message()),
-                                    content,
-                                    selector(options),
-                                    strategy(options),
-                                    options.supersede()))
-                    .thenApply(generation -> new Started(generation.id(), notes));
-        });
+    CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
+        return request(key, options)
+                .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
+                    List<String> notes = notes(request, build);
+                    return survey(key, request.selector())
+                            .thenCompose(
+                                    survey -> execute(key, survey, commands -> generation(commands, request, build)))
+                            .thenApply(generation -> new Started(generation.id(), notes));
+                }));
     }
 
-    CompletableFuture<DeploymentPlan> plan(Path path, String name, DeployOptions options) {
-        return withSource(path, name, options, (source, survey) -> {
-            Content content = source.identify();
-            Generation generation = commands(name, survey)
-                    .deploy(stamp(""), content, selector(options), strategy(options), options.supersede());
-            Set<String> targets = survey.targets().keySet();
-            List<String> offline = generation.progress().targets().missed().keySet().stream()
-                    .filter(member -> !targets.contains(member))
-                    .toList();
-            return supply.locate(new DeployMessages.Want(name, content, ""))
-                    .thenApply(holdings -> new DeploymentPlan(
-                            name,
-                            content.version(),
-                            source.contentBytes(),
-                            WavePlanner.all(strategy(options), survey),
-                            targets.stream()
-                                    .filter(member -> Optional.ofNullable(holdings.get(member))
-                                            .filter(SupplyPlan.Holding::holds)
-                                            .isEmpty())
-                                    .toList(),
-                            offline,
-                            survey.in(Report.State.REFUSED),
-                            notes(name, source, survey)));
-        });
+    CompletableFuture<DeploymentPlan> plan(Origin origin, DeploymentKey key, DeployOptions options) {
+        return request(key, options)
+                .thenCompose(request -> origin.get(request, true).thenCompose(build -> {
+                    Survey survey = request.survey();
+                    Commands commands = commands(key, survey);
+                    Set<String> targets = survey.targets().keySet();
+                    List<String> offline =
+                            generation(commands, request, build).progress().targets().missed().keySet().stream()
+                                    .filter(member -> !targets.contains(member))
+                                    .toList();
+                    return holders(key, build.content())
+                            .thenApply(holders -> new DeploymentPlan(
+                                    key.name(),
+                                    build.content().version(),
+                                    build.contentBytes(),
+                                    WavePlanner.all(build.strategy(), survey),
+                                    targets.stream()
+                                            .filter(member -> !holders.contains(member))
+                                            .toList(),
+                                    offline,
+                                    survey.in(Report.State.REFUSED),
+                                    notes(request, build),
+                                    commands.selectorChange(request.selector()).orElse("")));
+                }));
     }
 
-    private List<String> notes(String name, DeploySource source, Survey survey) {
-        return Stream.concat(source.notes().stream(), commands(name, survey).droppedTargets().stream())
-                .toList();
+    private Generation generation(Commands commands, Request request, Build build) {
+        requireNoOverlap(commands, request.key(), request.selector());
+        DeployOptions options = request.options();
+        return commands.deploy(
+                stamp(build.message()),
+                Assignment.of(request.selector(), build.content(), build.fingerprint()),
+                options.unshared(),
+                build.strategy(),
+                options.supersede());
+    }
+
+    private void requireNoOverlap(Commands commands, DeploymentKey key, String selector) {
+        SortedMap<String, Ledger> others = context.trusted(key.name());
+        others.remove(key.environment());
+        commands.requireNoOverlap(selector, others);
+    }
+
+    private List<String> notes(Request request, Build build) {
+        Commands commands = commands(request.key(), request.survey());
+        List<String> notes = new ArrayList<>(build.notes());
+        commands.selectorChange(request.selector()).ifPresent(notes::add);
+        List<String> named = build.content().shared();
+        List<String> inherited = Sharing.minus(
+                commands.sharing(named, request.options().unshared()).shared(), named);
+        if (!inherited.isEmpty() && build.content().file().isEmpty()) {
+            notes.add("still shared, until --unshare names them: " + String.join(", ", inherited));
+        }
+        return notes;
     }
 
     /** Checks a deployment before its content is read, which may take long. */
-    private <T> CompletableFuture<T> withSource(Path path, String name, DeployOptions options, SourceUse<T> use) {
-        return CompletableFuture.completedFuture(name)
-                .thenCompose(given -> {
-                    LedgerCodec.requireName(name);
-                    if (options.manualPromotion() && options.canary() == 0) {
-                        throw new OverlayException("manual promotion requires a canary; add --canary 1");
-                    }
-                    return survey(name, selector(options));
-                })
-                .thenComposeAsync(
-                        survey -> {
-                            requireCurrentRelease(name, survey);
-                            commands(name, survey)
-                                    .requireDeployable(selector(options), strategy(options), options.supersede());
-                            try (DeploySource source = DeploySource.open(
-                                    path,
-                                    options.directory(),
-                                    options.shared(),
-                                    context.host().temporaryFile(name))) {
-                                if (source.contentBytes() == 0) {
-                                    throw new OverlayException("cannot deploy " + path
-                                            + ": it is empty; check the build and the exclude patterns");
-                                }
-                                return use.apply(source, survey);
-                            } catch (IOException e) {
-                                throw new OverlayException(
-                                        String.valueOf(StoreException.of("deploy", path, e)
-                                                .getMessage()),
-                                        e);
-                            }
-                        },
-                        Callbacks.POOL);
+    private CompletableFuture<Request> request(DeploymentKey key, DeployOptions options) {
+        LedgerCodec.requireName(key.name());
+        if (options.manualPromotion() && options.canary() == 0) {
+            throw new OverlayException("manual promotion requires a canary; add --canary 1");
+        }
+        List<String> both = Sharing.minus(options.shared(), Sharing.minus(options.shared(), options.unshared()));
+        if (!both.isEmpty()) {
+            throw new OverlayException(
+                    both.get(0) + " is listed as shared and as unshared; remove it from one of the lists");
+        }
+        String selector = options.selector()
+                .map(Selector::toString)
+                .or(() -> key.environment().isEmpty()
+                        ? Optional.of("")
+                        : context.trusted(key).live().map(Generation::selector))
+                .orElseThrow(() -> new OverlayException(key.name() + " has no environment " + key.environment()
+                        + " yet; select its members with --where"));
+        return survey(key, selector).thenApply(survey -> {
+            requireSupport(key, options, survey);
+            Commands commands = commands(key, survey);
+            requireNoOverlap(commands, key, selector);
+            commands.requireDeployable(selector, strategy(options), options.supersede());
+            return new Request(key, selector, options, survey);
+        });
     }
 
-    /** Earlier releases do not relay records, so members below them in the tree would miss the deployment. */
-    private static void requireCurrentRelease(String name, Survey survey) {
+    private void requireSupport(DeploymentKey key, DeployOptions options, Survey survey) {
+        requireFormat2(!key.environment().isEmpty(), "--environment", survey);
+        requireFormat2(!options.bake().isZero(), "--bake", survey);
+        requireFormat2(!options.unshared().isEmpty(), "--unshare", survey);
+        requireFormat2(
+                context.records().reusesRecord(context.host().group(), key),
+                "more than " + RecordTable.QUOTA + " names",
+                survey);
+        // Releases without deployments do not relay records, so members below them in the tree would miss it.
         survey.reports().forEach((member, report) -> {
             if (report.detail().equals(MemberSurveys.EARLIER_RELEASE)) {
                 throw new OverlayException(
-                        "cannot deploy " + name + " while " + member + " is in the group: " + report.detail());
+                        "cannot deploy " + key + " while " + member + " is in the group: " + report.detail());
+            }
+        });
+    }
+
+    private static void requireFormat2(boolean isUsed, String feature, Survey survey) {
+        List<String> earlier = survey.reports().keySet().stream()
+                .filter(member -> !survey.is(member, Report.Flag.FORMAT_2))
+                .toList();
+        if (isUsed && !earlier.isEmpty()) {
+            throw new OverlayException(
+                    "cannot use " + feature + " while members run an earlier release of Banyan; upgrade "
+                            + NameList.abbreviated(earlier, NAMES_MAX));
+        }
+    }
+
+    /** A file or directory on this node. */
+    Origin path(Path path) {
+        return (request, isDryRun) ->
+                CompletableFuture.supplyAsync(() -> read(path, request, isDryRun), Callbacks.POOL);
+    }
+
+    private Build read(Path path, Request request, boolean isDryRun) {
+        String name = request.key().name();
+        DeployOptions options = request.options();
+        try (DeploySource source = DeploySource.open(
+                path, options.directory(), options.shared(), context.host().temporaryFile(name))) {
+            if (source.contentBytes() == 0) {
+                throw new OverlayException(
+                        "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
+            }
+            SharedPaths.requireParents(
+                    path,
+                    commands(request.key(), request.survey())
+                            .sharing(options.shared(), options.unshared())
+                            .shared());
+            String fingerprint = isDryRun ? "" : source.fingerprint();
+            Content content = isDryRun
+                    ? source.identify()
+                    : source.store(
+                            context.storage().directories(),
+                            directory(name),
+                            name,
+                            context.host().self());
+            return new Build(
+                    content, fingerprint, source.contentBytes(), strategy(options), options.message(), source.notes());
+        } catch (IOException e) {
+            throw new OverlayException(
+                    String.valueOf(StoreException.of("deploy", path, e).getMessage()), e);
+        }
+    }
+
+    private Path directory(String name) {
+        return context.directory()
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "cannot deploy " + name
+                                        + ": this node has nowhere to keep the version; set banyan.state-directory or banyan.bulk.receive-directory"));
+    }
+
+    /** A stable version of another environment, which members supply. */
+    Origin environment(DeploymentKey from, Optional<String> version) {
+        return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
+            // The members of that environment need not follow this node.
+            Assignment tested = commands(from, survey).promoted(version);
+            DeployOptions options = request.options();
+            Content content = tested.content();
+            if (!content.file().isEmpty() && !options.shared().isEmpty()) {
+                throw new OverlayException("cannot promote " + from + " with shared paths: it is a single file");
+            }
+            List<String> shared = Sharing.NONE
+                    .share(Sharing.minus(content.shared(), options.unshared()))
+                    .share(options.shared())
+                    .shared();
+            Optional<Strategy> inherited = context.trusted(request.key())
+                    .live()
+                    .map(head -> head.intent().strategy())
+                    .filter(last -> strategy(options).equals(strategy(DeployOptions.defaults()))
+                            && !last.equals(strategy(options)));
+            Build build = new Build(
+                    content.withShared(shared),
+                    tested.fingerprint(),
+                    content.streamBytes(),
+                    inherited.orElse(strategy(options)),
+                    options.message().isEmpty()
+                            ? "promoted from " + Environments.text(from.environment())
+                            : options.message(),
+                    inherited
+                            .map(last -> "using the rollout options of the last deployment of " + request.key())
+                            .stream()
+                            .toList());
+            return requireHolder(from, content).thenApply(held -> build);
+        });
+    }
+
+    private CompletionStage<Set<String>> holders(DeploymentKey key, Content content) {
+        return supply.locate(new DeployMessages.Want(key.name(), content, ""))
+                .thenApply(holdings -> holdings.entrySet().stream()
+                        .filter(member -> member.getValue().holds())
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()));
+    }
+
+    private CompletionStage<Void> requireHolder(DeploymentKey key, Content content) {
+        return holders(key, content).thenAccept(holders -> {
+            if (holders.isEmpty()) {
+                throw new OverlayException("no member that responds has version "
+                        + VersionId.abbreviate(content.version()) + " of " + key + "; deploy it again");
             }
         });
     }
 
     /** Executes a command on the current generation. */
-    CompletableFuture<Generation> execute(String name, Function<Commands, Generation> command) {
-        return execute(
-                name, context.displayed(name).head().map(Generation::selector).orElse(""), commands -> {
+    CompletableFuture<Started> execute(DeploymentKey key, Function<Commands, Generation> command) {
+        return surveyHead(key)
+                .thenCompose(survey -> execute(key, survey, commands -> {
                     commands.requireAuthorised();
                     return command.apply(commands);
-                });
+                }))
+                .thenApply(generation -> new Started(generation.id(), List.of()));
     }
 
     private CompletableFuture<Generation> execute(
-            String name, String selector, Function<Commands, Generation> command) {
-        return survey(name, selector)
-                .thenCompose(survey -> context.thread().call(Duration.ZERO, () -> {
-                    Commands commands = commands(name, survey);
-                    Generation generation = command.apply(commands);
-                    if (commands.ledger().head().filter(generation::equals).isEmpty()) {
-                        rollouts.start(name, generation);
-                    }
-                    return generation;
-                }));
+            DeploymentKey key, Survey survey, Function<Commands, Generation> command) {
+        return context.thread().call(Duration.ZERO, () -> {
+            Commands commands = commands(key, survey);
+            Generation generation = command.apply(commands);
+            if (commands.ledger().head().filter(generation::equals).isEmpty()) {
+                rollouts.start(key, generation);
+            }
+            return generation;
+        });
     }
 
     /** Rolls back, unless no member that responds has the version. */
-    CompletableFuture<Generation> rollback(String name, Optional<String> version) {
+    CompletableFuture<Started> rollback(DeploymentKey key, RollbackOptions options) {
         Commands.Stamp stamp = stamp("");
-        return survey(
-                        name,
-                        context.displayed(name)
-                                .head()
-                                .map(Generation::lastStableSelector)
-                                .orElse(""))
+        Rollback.Request request = new Rollback.Request(
+                options.version(), options.selector().map(Selector::toString), options.immediate());
+        return request.scope()
+                .map(scope -> survey(key, scope))
+                .orElseGet(() -> surveyHead(key))
                 .thenCompose(survey -> {
-                    Commands commands = commands(name, survey);
+                    requireFormat2(request.immediate(), "--now", survey);
+                    requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
+                    Commands commands = commands(key, survey);
                     commands.requireAuthorised();
-                    Content target = commands.rollback(stamp, version).intent().desired();
-                    return supply.locate(new DeployMessages.Want(name, target, ""))
-                            .thenCompose(holdings -> {
-                                boolean isPinned = commands.ledger()
-                                        .head()
-                                        .flatMap(head -> head.intent().stable())
-                                        .filter(target::equals)
-                                        .isPresent();
-                                if (!isPinned && holdings.values().stream().noneMatch(SupplyPlan.Holding::holds)) {
-                                    throw new OverlayException("no member that responds has version "
-                                            + VersionId.abbreviate(target.version()) + " of " + name
-                                            + "; deploy it again");
-                                }
-                                return execute(
-                                        name,
-                                        commands.ledger().head().orElseThrow().lastStableSelector(),
-                                        current -> current.rollback(stamp, version));
-                            });
+                    Generation planned = commands.rollback(stamp, request);
+                    Generation head = commands.ledger().head().orElseThrow();
+                    Content target = planned.intent().desired();
+                    boolean isPinned = planned.id().equals(head.id())
+                            || head.intent().stable().filter(target::equals).isPresent();
+                    boolean continues = head.reverts()
+                            && request.version().isEmpty()
+                            && commands.ledger()
+                                    .with(planned)
+                                    .stable()
+                                    .equals(commands.ledger().stable());
+                    List<String> notes = continues
+                            ? List.of(
+                                    "continuing the unfinished rollback; to go further back, choose a version with --version-id")
+                            : List.of();
+                    return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+                            .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
+                            .thenApply(generation -> new Started(generation.id(), notes));
                 });
     }
 
-    private CompletableFuture<Survey> survey(String name, String selector) {
-        return surveys.ask(new DeployMessages.Probe(name, context.self(), selector, false));
+    private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
+        return surveys.ask(new DeployMessages.Probe(key, context.self(), selector, false, Optional.empty()));
     }
 
-    private Commands commands(String name, Survey survey) {
-        Commands commands = new Commands(name, context.self(), context.trusted(name), survey);
+    private CompletableFuture<Survey> surveyHead(DeploymentKey key) {
+        return context.displayed(key)
+                .head()
+                .map(head -> surveys.ask(
+                        new DeployMessages.Probe(key, context.self(), head.selector(), false, head.revertedScope())))
+                .orElseThrow(() ->
+                        new OverlayException(key + " is not deployed; 'banyan deployments' lists the deployments"));
+    }
+
+    private Commands commands(DeploymentKey key, Survey survey) {
+        Commands commands = new Commands(key.toString(), context.self(), context.trusted(key), survey);
         commands.requireUpToDate();
         return commands;
     }

@@ -13,11 +13,14 @@ import org.slf4j.LoggerFactory;
 final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
-    private record Run(String name, Generation started, Driver driver) {}
+    /** A rollout can be held for days, so its members are queried less often then. */
+    private static final int HELD_SLOWDOWN = 5;
+
+    private record Run(DeploymentKey key, Generation started, Driver driver) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
-    private final Map<String, Run> runs = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, Run> runs = new ConcurrentHashMap<>();
 
     Rollouts(DeployContext context, MemberSurveys surveys) {
         this.context = context;
@@ -25,60 +28,63 @@ final class Rollouts {
     }
 
     /** Any thread. */
-    boolean drives(String name) {
-        return runs.containsKey(name);
+    boolean drives(DeploymentKey key) {
+        return runs.containsKey(key);
     }
 
     /** Records the result of a command, and drives it if necessary. */
-    void start(String name, Generation generation) {
-        Run run = new Run(name, generation, new Driver());
-        if (generation.phase().isDriven()) {
+    void start(DeploymentKey key, Generation generation) {
+        Run run = new Run(key, generation, new Driver());
+        if (generation.phase().isWatched()) {
             // Before the record is written, so that no survey finds the rollout without a driver.
-            runs.put(name, run);
+            runs.put(key, run);
             context.thread().execute(() -> poll(run));
         }
-        write(name, generation);
+        write(key, generation);
     }
 
-    private void write(String name, Generation generation) {
+    private void write(DeploymentKey key, Generation generation) {
         context.records()
-                .write(context.host().group(), name, context.trusted(name).with(generation));
+                .write(context.host().group(), key, context.trusted(key).with(generation));
         Progress progress = generation.progress();
         LOG.info(
                 "generation {} of {}: {}, wave {}, {} failed",
                 generation.intent().number(),
-                name,
+                key,
                 progress.phase(),
                 progress.waves().count(),
                 progress.failures().size());
     }
 
     private Optional<Generation> driven(Run run) {
-        return context.trusted(run.name())
+        return context.trusted(run.key())
                 .head()
-                .filter(head -> run.equals(runs.get(run.name())) && head.isDrivenAs(run.started()));
+                .filter(head -> run.equals(runs.get(run.key())) && head.isDrivenAs(run.started()));
     }
 
     private void poll(Run run) {
         Generation head = driven(run).orElse(null);
         if (head == null) {
-            runs.remove(run.name(), run);
+            runs.remove(run.key(), run);
             return;
         }
-        var unused = surveys.ask(MemberSurveys.probe(run.name(), head, false))
+        var unused = surveys.ask(MemberSurveys.probe(run.key(), head, false))
                 .thenAcceptAsync(
                         survey -> driven(run)
                                 .ifPresent(now -> run.driver()
                                         .step(context.host().nowNanos(), now, survey)
-                                        .ifPresent(next -> write(run.name(), now.with(next)))),
+                                        .ifPresent(next -> write(run.key(), now.with(next)))),
                         context.thread())
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         context.thread()
-                                .later(MemberSurveys.interval(context.host()).toNanos(), () -> poll(run));
-                    } else if (runs.remove(run.name(), run) && !context.thread().isStopped()) {
+                                .later(
+                                        MemberSurveys.interval(context.host()).toNanos()
+                                                * (head.phase().isDriven() ? 1 : HELD_SLOWDOWN),
+                                        () -> poll(run));
+                    } else if (runs.remove(run.key(), run) && !context.thread().isStopped()) {
                         LOG.error(
-                                "the rollout of {} has paused; resume it on this or another node", run.name(), failure);
+                                "the rollout of {} has paused; resume it on this or another node", run.key(), failure);
                     }
                 });
     }

@@ -24,7 +24,7 @@ final class StatusQueries {
 
     private final DeployContext context;
     private final MemberSurveys surveys;
-    private final Map<String, Change> changes = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, Change> changes = new ConcurrentHashMap<>();
 
     StatusQueries(DeployContext context, MemberSurveys surveys) {
         this.context = context;
@@ -32,51 +32,52 @@ final class StatusQueries {
     }
 
     /** Returns a ledger that is not empty. */
-    Ledger ledger(String name) {
-        Ledger ledger = context.displayed(name);
+    Ledger ledger(DeploymentKey key) {
+        Ledger ledger = context.displayed(key);
         if (ledger.head().isEmpty()) {
-            throw new OverlayException("there is no deployment named " + name + "; 'banyan deployments' lists them");
+            throw new OverlayException("there is no deployment named " + key + "; 'banyan deployments' lists them");
         }
         return ledger;
     }
 
-    private DeployMessages.Probe probe(String name, boolean verify) {
-        return MemberSurveys.probe(name, ledger(name).head().orElseThrow(), verify);
+    private DeployMessages.Probe probe(DeploymentKey key, boolean verify) {
+        return MemberSurveys.probe(key, ledger(key).head().orElseThrow(), verify);
     }
 
-    CompletableFuture<DeploymentStatus> status(String name) {
-        return CompletableFuture.completedFuture(name).thenCompose(known -> {
-            DeployMessages.Probe probe = probe(name, false);
+    CompletableFuture<DeploymentStatus> status(DeploymentKey key) {
+        return CompletableFuture.completedFuture(key).thenCompose(known -> {
+            DeployMessages.Probe probe = probe(key, false);
             return surveys.ask(probe)
-                    .thenCompose(survey -> probe.equals(probe(name, false))
+                    .thenCompose(survey -> probe.equals(probe(key, false))
                             ? CompletableFuture.completedFuture(
-                                    view(name, survey).status())
-                            : status(name));
+                                    view(key, survey).status())
+                            : status(key));
         });
     }
 
-    CompletableFuture<DeploymentStatus> status(String name, String id) {
-        return status(name).thenApply(current -> {
+    CompletableFuture<DeploymentStatus> status(DeploymentKey key, String id) {
+        return status(key).thenApply(current -> {
             if (current.generation().id().equals(id)) {
                 return current;
             }
-            Ledger ledger = ledger(name);
+            Ledger ledger = ledger(key);
             return StatusView.past(
-                    name,
+                    key,
                     ledger,
                     ledger.find(id)
                             .orElseThrow(() ->
-                                    new OverlayException("generation " + id + " is not in the history of " + name)));
+                                    new OverlayException("generation " + id + " is not in the history of " + key)));
         });
     }
 
-    CompletableFuture<List<DeploymentStatus>> list() {
+    CompletableFuture<List<DeploymentStatus>> list(Predicate<DeploymentKey> which) {
         List<DeployMessages.Probe> probes = context
                 .records()
-                .displayedNames(context.host().group())
+                .displayedKeys(context.host().group())
                 .stream()
-                .flatMap(name ->
-                        context.displayed(name).live().map(head -> MemberSurveys.probe(name, head, false)).stream())
+                .filter(which)
+                .flatMap(key ->
+                        context.displayed(key).live().map(head -> MemberSurveys.probe(key, head, false)).stream())
                 .toList();
         CompletableFuture<List<DeploymentStatus>> all = CompletableFuture.completedFuture(List.of());
         for (int from = 0; from < probes.size(); from += DeployMessages.PROBES_MAX) {
@@ -88,35 +89,34 @@ final class StatusQueries {
                                     earlier.stream(),
                                     IntStream.range(0, part.size())
                                             .mapToObj(index -> view(
-                                                            part.get(index).name(), answers.get(index))
+                                                            part.get(index).key(), answers.get(index))
                                                     .status()))
                             .toList());
         }
         return all;
     }
 
-    private StatusView view(String name, Survey survey) {
-        Ledger ledger = ledger(name);
+    private StatusView view(DeploymentKey key, Survey survey) {
+        Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
         long nowNanos = context.host().nowNanos();
         if (changes.size() > NAMES_MAX) {
             changes.clear();
         }
         Change change = changes.merge(
-                name,
+                key,
                 new Change(token, nowNanos),
                 (known, fresh) -> known.token().equals(token) ? known : fresh);
-        return StatusView.of(name, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE.toNanos());
+        return StatusView.of(key, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE.toNanos());
     }
 
-    CompletableFuture<DeploymentStatus> verify(String name) {
-        return CompletableFuture.completedFuture(name)
-                .thenCompose(known -> surveys.ask(probe(name, true)))
+    CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
+        return CompletableFuture.completedFuture(key)
+                .thenCompose(known -> surveys.ask(probe(key, true)))
                 .thenCompose(started -> poll(
-                        () -> surveys.ask(probe(name, false)),
-                        survey -> survey.reports().values().stream()
-                                .noneMatch(report -> report.is(Report.Flag.VERIFYING))))
-                .thenApply(survey -> view(name, survey).status());
+                        () -> surveys.ask(probe(key, false)),
+                        survey -> survey.with(Report.Flag.VERIFYING).isEmpty()))
+                .thenApply(survey -> view(key, survey).status());
     }
 
     /** Repeats a query until its result meets a condition. */

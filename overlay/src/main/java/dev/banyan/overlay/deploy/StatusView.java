@@ -7,14 +7,15 @@ import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.tree.config.Durations;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -23,10 +24,10 @@ import java.util.TreeMap;
  *
  * @param isRecent whether the head has changed so recently that members may not have received it yet
  */
-record StatusView(String name, Ledger ledger, Generation head, Survey survey, boolean isRecent) {
-    static StatusView of(String name, Ledger ledger, Survey survey, boolean isRecent) {
+record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey survey, boolean isRecent) {
+    static StatusView of(DeploymentKey key, Ledger ledger, Survey survey, boolean isRecent) {
         Generation head = ledger.head().orElseThrow();
-        return new StatusView(name, ledger, head, survey.relativeTo(head), isRecent);
+        return new StatusView(key, ledger, head, survey.relativeTo(head), isRecent);
     }
 
     DeploymentStatus status() {
@@ -38,10 +39,15 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
             reason = "its driver " + head.progress().turn().driver() + " has stopped or does not respond";
         } else if (head.reverts() && !isSettled) {
             state = DeploymentState.ROLLING_BACK;
+        } else if (head.phase() == Progress.Phase.HELD && !isDriven()) {
+            reason = "its driver " + head.progress().turn().driver()
+                    + " has stopped, so failures count when it is resumed";
+        } else if (isBaking()) {
+            reason = "baking for " + Durations.text(head.intent().strategy().bake());
         }
         Targets targets = head.progress().targets().updated(survey);
         return status(
-                name,
+                key,
                 head,
                 state,
                 reason,
@@ -51,17 +57,17 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
     }
 
     /** The status of a generation that is no longer current. */
-    static DeploymentStatus past(String name, Ledger ledger, Generation generation) {
+    static DeploymentStatus past(DeploymentKey key, Ledger ledger, Generation generation) {
         DeploymentState state = state(ledger, generation);
         Intent current = ledger.head().orElseThrow().intent();
         String reason = state == DeploymentState.SUPERSEDED
                 ? "superseded by generation " + current.number() + " (" + action(current) + ") from " + current.author()
                 : reason(generation);
-        return status(name, generation, state, reason, List.of(), 0, true);
+        return status(key, generation, state, reason, List.of(), 0, true);
     }
 
     private static DeploymentStatus status(
-            String name,
+            DeploymentKey key,
             Generation generation,
             DeploymentState state,
             String reason,
@@ -73,7 +79,7 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                 .map(one -> new DeploymentStatus.Failure(one.member(), one.wave(), one.detail(), one.output()))
                 .toList();
         return new DeploymentStatus(
-                name,
+                key.name(),
                 generation(generation, state),
                 reason,
                 progress.turn().driver(),
@@ -83,7 +89,8 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                 unnamed,
                 failures,
                 settled,
-                List.of());
+                List.of(),
+                key.environment());
     }
 
     static List<DeploymentGeneration> history(Ledger ledger) {
@@ -99,7 +106,9 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                 intent.id(),
                 action(intent),
                 state,
-                intent.desired().version(),
+                intent.desired().equals(Tombstone.NO_CONTENT)
+                        ? ""
+                        : intent.desired().version(),
                 generation.lastStable().map(Content::version).orElse(""),
                 generation.selector(),
                 intent.author(),
@@ -139,6 +148,7 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
 
     private static String reason(Generation generation) {
         Progress progress = generation.progress();
+        Migration migration = progress.migration();
         String failed = progress.failures().stream()
                 .findFirst()
                 .map(first -> first.member() + ": " + first.detail()
@@ -151,17 +161,26 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                 "fewer than "
                         + Math.max(1, generation.intent().strategy().gate().minReachable())
                         + " % of the known targets respond";
-            case PAUSED -> "paused by " + progress.turn().driver();
+            case PAUSED ->
+                migration.state() == Migration.State.UNKNOWN
+                        ? "the outcome of the migration on " + migration.member() + " is unknown"
+                        : "paused by " + progress.turn().driver();
             case FAILED -> "paused after a failure on " + failed;
-            case ABORTED -> "failed on " + failed;
-            case RUNNING, HELD, COMPLETE -> "";
+            case ABORTED -> failed.isEmpty() ? "was ended by " + progress.turn().driver() : "failed on " + failed;
+            case RUNNING -> migration.state() == Migration.State.RUNNING ? "migrating on " + migration.member() : "";
+            case HELD, COMPLETE -> "";
         };
     }
 
+    private boolean isBaking() {
+        return head.phase() == Progress.Phase.RUNNING
+                && !head.intent().strategy().bake().isZero()
+                && survey.targets().values().stream()
+                        .allMatch(report -> report.state().hasPassed() || report.state() == Report.State.FAILED);
+    }
+
     private boolean isDriven() {
-        return Optional.ofNullable(survey.reports().get(head.progress().turn().driver()))
-                .filter(report -> report.is(Report.Flag.DRIVES))
-                .isPresent();
+        return survey.is(head.progress().turn().driver(), Report.Flag.DRIVES);
     }
 
     private boolean isUnsettled(Report report) {
@@ -190,7 +209,8 @@ record StatusView(String name, Ledger ledger, Generation head, Survey survey, bo
                                         report.state().name()),
                                 report.version(),
                                 report.detail(),
-                                report.output()));
+                                report.output(),
+                                report.is(Report.Flag.UNHEALTHY)));
             }
         });
         return List.copyOf(members.values());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** One run of the operator's program, on the thread that waits for it. */
@@ -36,16 +37,23 @@ final class HookProcess {
     private final List<String> command;
     private final Map<String, String> environment;
     private final Duration timeout;
+    private final BooleanSupplier cancelled;
     private final LastLines output = new LastLines();
     private volatile boolean stopped;
     private volatile boolean abandoned;
 
     /** @param environment besides that of the node; has {@link HookProcesses#VARIABLE} */
-    HookProcess(Role role, List<String> command, Map<String, String> environment, Duration timeout) {
+    HookProcess(
+            Role role,
+            List<String> command,
+            Map<String, String> environment,
+            Duration timeout,
+            BooleanSupplier cancelled) {
         this.role = role;
         this.command = command;
         this.environment = environment;
         this.timeout = timeout;
+        this.cancelled = cancelled;
     }
 
     /** Ends the program and all that it has started, soon. Any thread. */
@@ -60,6 +68,9 @@ final class HookProcess {
 
     /** Runs it. @return how it has ended; empty if that was not by itself or by the time limit */
     Optional<HookRun> run() {
+        if (cancelled.getAsBoolean()) {
+            return Optional.of(HookRun.failed("cancelled", List.of()));
+        }
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         builder.environment().remove("BANYAN_JOIN_TOKEN");
@@ -81,6 +92,10 @@ final class HookProcess {
                 if (stopped) {
                     end(process);
                     return Optional.empty();
+                }
+                if (cancelled.getAsBoolean()) {
+                    HookProcesses.cancel(environment.getOrDefault(HookProcesses.VARIABLE, ""), process.toHandle());
+                    return Optional.of(HookRun.failed("cancelled", output.lines()));
                 }
                 if (System.nanoTime() - startedNanos > timeout.toNanos()) {
                     end(process);

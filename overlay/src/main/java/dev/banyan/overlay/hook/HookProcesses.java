@@ -28,9 +28,12 @@ final class HookProcesses {
     /** From the friendly signal to the last one. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** The same time for a hook that delays a rollback. */
+    private static final Duration CANCEL_GRACE = Duration.ofSeconds(1);
+
     private static final long LOOK_EVERY_MILLIS = 20;
-    /** Looks for processes that were started while others were killed. */
-    private static final int KILLS_MAX = 100;
+    /** How long to look for processes that were started while others were killed. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(2);
 
     private HookProcesses() {}
 
@@ -45,10 +48,19 @@ final class HookProcesses {
                         ? Stream.of(process)
                         : Stream.concat(Stream.of(process), process.descendants()))
                 .collect(Collectors.toSet());
-        if (endsAfter(ProcessHandle::destroy, run, started, (int) (GRACE.toMillis() / LOOK_EVERY_MILLIS), false)) {
+        end(run, started, GRACE);
+    }
+
+    /** Ends a run quickly, including descendants that have cleared their environment. */
+    static void cancel(String run, ProcessHandle own) {
+        end(run, Stream.concat(Stream.of(own), own.descendants()).collect(Collectors.toSet()), CANCEL_GRACE);
+    }
+
+    private static void end(String run, Set<ProcessHandle> started, Duration grace) {
+        if (endsAfter(ProcessHandle::destroy, run, started, grace, false)) {
             return;
         }
-        if (!endsAfter(ProcessHandle::destroyForcibly, run, started, KILLS_MAX, true)) {
+        if (!endsAfter(ProcessHandle::destroyForcibly, run, started, KILL_TIME, true)) {
             LOG.warn(
                     "cannot terminate processes started by a hook; they may belong to another user: {}",
                     living(run, started));
@@ -56,10 +68,11 @@ final class HookProcesses {
     }
 
     private static boolean endsAfter(
-            Consumer<ProcessHandle> signal, String run, Set<ProcessHandle> started, int looks, boolean again) {
+            Consumer<ProcessHandle> signal, String run, Set<ProcessHandle> started, Duration time, boolean again) {
         Set<ProcessHandle> living = living(run, started);
         living.forEach(signal);
-        for (int look = 0; look < looks && !living.isEmpty(); look++) {
+        long startedNanos = System.nanoTime();
+        while (!living.isEmpty() && System.nanoTime() - startedNanos < time.toNanos()) {
             pause();
             living = living(run, started);
             if (again) {
@@ -81,8 +94,18 @@ final class HookProcesses {
         Stream<ProcessHandle> marked =
                 SHOWS_ENVIRONMENTS ? ProcessHandle.allProcesses().filter(process -> isOf(run, process)) : Stream.of();
         return Stream.concat(started.stream(), marked)
-                .filter(ProcessHandle::isAlive)
+                .filter(process -> process.isAlive() && !isZombie(process))
                 .collect(Collectors.toSet());
+    }
+
+    /** In a container without an init process, nobody reaps an orphan. */
+    private static boolean isZombie(ProcessHandle process) {
+        try {
+            String status = Files.readString(PROC.resolve(process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+            return status.startsWith(") Z", status.lastIndexOf(')'));
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static boolean isOf(String run, ProcessHandle process) {

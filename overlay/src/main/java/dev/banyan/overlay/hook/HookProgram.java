@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks that the hook and the health check are executable, without starting them. */
+/** Checks that the hooks and the health check are executable, without starting them. */
 public final class HookProgram {
 
     /** Beyond that the system reads no first line either. */
@@ -25,8 +25,9 @@ public final class HookProgram {
      * @param receive the section {@code banyan.receive}, whose key the error names
      */
     public static void check(Section receive) {
-        check(receive, "hook", HookSettings.from(receive).command());
-        check(receive, "health-check", HookSettings.command(receive, "health-check"));
+        for (String key : List.of("hook", "health-check", "before-rollout", "before-switch", "after-healthy")) {
+            check(receive, key, HookSettings.command(receive, key));
+        }
     }
 
     private static void check(Section receive, String key, List<String> command) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -43,6 +44,9 @@ public final class Hooks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
     /** Runs at a time, each for a name of its own. */
     private static final int RUNS_MAX = 4;
+    /** Programs of deployments at a time. They have threads of their own, so that hooks that hang delay no health check or rollback. */
+    private static final int DEPLOYED_RUNS_MAX = 1024;
+
     /** Names for which the program runs or is to run. */
     private static final int NAMES_MAX = 1000;
 
@@ -60,13 +64,18 @@ public final class Hooks implements AutoCloseable {
     private final ThreadPoolExecutor desk;
 
     private final ThreadPoolExecutor runs;
+    private final ThreadPoolExecutor deployedRuns;
     private final Map<String, Turn> turns = new HashMap<>();
     private final Set<HookProcess> running = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
     private volatile boolean abandoned;
 
     /** @param told hears how it has ended; must not block */
-    private record Job(HookRecord note, Consumer<HookRun> told) {
+    private record Job(HookRecord note, Consumer<HookRun> told, Optional<Invocation> deployed) {
+        Job(HookRecord note, Consumer<HookRun> told) {
+            this(note, told, Optional.empty());
+        }
+
         boolean isOfSameTransfer(Job other) {
             return note.transfer().equals(other.note.transfer());
         }
@@ -104,6 +113,14 @@ public final class Hooks implements AutoCloseable {
         this.notes = new HookRecords(directory);
         this.desk = threads(1, "banyan-" + node + "-hooks");
         this.runs = threads(RUNS_MAX, "banyan-" + node + "-hook");
+        this.deployedRuns = new ThreadPoolExecutor(
+                0,
+                DEPLOYED_RUNS_MAX,
+                2 * IDLE.toSeconds(),
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                runs.getThreadFactory(),
+                (task, full) -> runs.execute(task));
     }
 
     /** Goes on with what an earlier life of the node owed. Once, before anything arrives. */
@@ -180,15 +197,10 @@ public final class Hooks implements AutoCloseable {
      */
     public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
             throws StoreException {
-        return owe(header.id().toString(), header.source().name(), target, what, version, wasThere);
-    }
-
-    private Owed owe(String transfer, String source, Path target, Path what, String version, boolean wasThere)
-            throws StoreException {
         try {
-            HookRecord note = HookRecord.owed(transfer, source, target, what, version, wasThere);
-            Optional<HookRecord> known =
-                    notes.find(note.target(), note.transfer()).filter(earlier -> earlier.inode() == note.inode());
+            HookRecord note =
+                    HookRecord.owed(header.id().toString(), header.source().name(), target, what, version, wasThere);
+            Optional<HookRecord> known = recorded(note);
             if (known.isEmpty()) {
                 notes.write(note);
             }
@@ -198,6 +210,10 @@ public final class Hooks implements AutoCloseable {
         }
     }
 
+    private Optional<HookRecord> recorded(HookRecord note) {
+        return notes.find(note.target(), note.transfer()).filter(earlier -> earlier.inode() == note.inode());
+    }
+
     /**
      * Runs the hook for a deployed version that is current, unless that run has a recorded result. Blocks briefly.
      *
@@ -205,25 +221,44 @@ public final class Hooks implements AutoCloseable {
      * @param what the directory or file to which the name points
      * @param told as for {@link #run}
      */
-    public void runDeployed(String run, String source, Path target, Path what, String version, Consumer<HookRun> told)
-            throws StoreException {
-        run(owe(HookRecord.DEPLOYMENT + run, source, target, what, version, false), told);
+    public void runDeployed(String run, Invocation invocation, Path what, Consumer<HookRun> told) throws IOException {
+        HookRecord note = HookRecord.owed(
+                HookRecord.DEPLOYMENT + run, invocation.source, invocation.target, what, invocation.version, false);
+        Job job = new Job(recorded(note).orElse(note), told, Optional.of(invocation));
+        desk.execute(() -> arrive(job));
     }
 
     /**
-     * Runs a health check once, with the environment of the hook.
+     * Runs a health check once.
      *
      * @param told receives the result, unless the node stops first; must not block
      */
-    public void check(List<String> command, String source, Path target, String version, Consumer<HookRun> told) {
-        runs.execute(() -> {
+    public void check(List<String> command, Invocation invocation, Consumer<HookRun> told) {
+        runOnce(HookProcess.Role.HEALTH_CHECK, command, CHECK_TIMEOUT, invocation, told);
+    }
+
+    /** Runs another hook of a deployment, without a record. The result is reported as for {@link #check}. */
+    public void runUnrecorded(List<String> command, Invocation invocation, Consumer<HookRun> told) {
+        runOnce(HookProcess.Role.HOOK, command, settings.timeout(), invocation, told);
+    }
+
+    private void runOnce(
+            HookProcess.Role role,
+            List<String> command,
+            Duration timeout,
+            Invocation invocation,
+            Consumer<HookRun> told) {
+        deployedRuns.execute(() -> {
             try {
-                Map<String, String> environment =
-                        environment(target, version, source, UUID.randomUUID().toString());
-                execute(new HookProcess(HookProcess.Role.HEALTH_CHECK, command, environment, CHECK_TIMEOUT))
+                execute(new HookProcess(
+                                role,
+                                command,
+                                environment(invocation, UUID.randomUUID().toString()),
+                                timeout,
+                                invocation::isCancelled))
                         .ifPresent(told);
             } catch (IOException e) {
-                told.accept(HookRun.failed("the health check did not run: " + e, List.of()));
+                told.accept(HookRun.failed("it did not run: " + e, List.of()));
             }
         });
     }
@@ -280,7 +315,7 @@ public final class Hooks implements AutoCloseable {
                             List.of()));
         } else if (turn == null) {
             turns.put(target, new Turn(job));
-            begin(job.note());
+            begin(job);
         } else if (turn.now.isOfSameTransfer(job)) {
             turn.now = new Job(turn.now.note(), job.told());
         } else {
@@ -297,33 +332,37 @@ public final class Hooks implements AutoCloseable {
         tell(job, HookRun.failed("another version arrived before the hook could run", List.of()));
     }
 
-    private void begin(HookRecord note) {
+    private void begin(Job job) {
+        HookRecord note = job.note();
         if (stopping) {
             ended(note, Optional.empty());
         } else {
-            runs.execute(() -> {
-                Optional<HookRun> how = work(note);
+            (job.deployed().isPresent() ? deployedRuns : runs).execute(() -> {
+                Optional<HookRun> how = work(note, job.deployed());
                 desk.execute(() -> ended(note, how));
             });
         }
     }
 
     /** @return how it has ended; empty if it is owed still */
-    private Optional<HookRun> work(HookRecord note) {
+    private Optional<HookRun> work(HookRecord note, Optional<Invocation> deployed) {
         Optional<HookRun> known = known(note);
         if (known.isPresent() || stopping) {
             return known;
         }
         String run = UUID.randomUUID().toString();
+        Invocation invocation =
+                deployed.orElseGet(() -> new Invocation(note.source(), note.path(), note.version(), Map.of()));
         try {
-            notes.write(note.begun(run));
+            begun(note.begun(run), deployed.isPresent());
             // What has worked before is undone by this run, perhaps.
             removeOthersThatHaveEnded(note);
             HookProcess process = new HookProcess(
                     HookProcess.Role.HOOK,
                     settings.command(),
-                    environment(note.path(), note.version(), note.source(), run),
-                    settings.timeout());
+                    environment(invocation, run),
+                    settings.timeout(),
+                    invocation::isCancelled);
             LOG.info("running the hook for {} from {}", note.target(), note.source());
             Optional<HookRun> result = execute(process);
             result.ifPresent(how -> log(note, how));
@@ -332,6 +371,18 @@ public final class Hooks implements AutoCloseable {
             HookRun failure = HookRun.failed("the hook did not run: " + e, List.of());
             log(note, failure);
             return Optional.of(failure);
+        }
+    }
+
+    /** A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
+    private void begun(HookRecord note, boolean isDeployed) throws IOException {
+        try {
+            notes.write(note);
+        } catch (IOException e) {
+            if (!isDeployed) {
+                throw e;
+            }
+            LOG.warn("cannot record the hook for {}; running it nevertheless: {}", note.target(), e.toString());
         }
     }
 
@@ -365,19 +416,15 @@ public final class Hooks implements AutoCloseable {
                 .findFirst();
     }
 
-    private static Map<String, String> environment(Path target, String version, String source, String run)
-            throws IOException {
-        return Map.of(
-                "BANYAN_NAME",
-                String.valueOf(target.getFileName()),
-                "BANYAN_PATH",
-                target.toString(),
-                "BANYAN_DIGEST",
-                version.isEmpty() ? digest(target) : version,
-                "BANYAN_SOURCE",
-                source,
-                HookProcesses.VARIABLE,
-                run);
+    private static Map<String, String> environment(Invocation invocation, String run) throws IOException {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("BANYAN_NAME", String.valueOf(invocation.target.getFileName()));
+        variables.put("BANYAN_PATH", invocation.target.toString());
+        variables.put("BANYAN_DIGEST", invocation.version.isEmpty() ? digest(invocation.target) : invocation.version);
+        variables.put("BANYAN_SOURCE", invocation.source);
+        variables.put(HookProcesses.VARIABLE, run);
+        variables.putAll(invocation.variables);
+        return variables;
     }
 
     /** As {@code sha256sum} prints it. */
@@ -420,7 +467,7 @@ public final class Hooks implements AutoCloseable {
         } else {
             turn.now = next;
             turn.next = null;
-            begin(next.note());
+            begin(next);
         }
     }
 
@@ -448,6 +495,7 @@ public final class Hooks implements AutoCloseable {
         stopping = true;
         running.forEach(HookProcess::stop);
         end(runs);
+        end(deployedRuns);
         end(desk);
     }
 
@@ -457,6 +505,7 @@ public final class Hooks implements AutoCloseable {
         stopping = true;
         running.forEach(HookProcess::abandon);
         end(runs);
+        end(deployedRuns);
         end(desk);
     }
 

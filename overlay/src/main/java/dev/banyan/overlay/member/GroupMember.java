@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -413,7 +414,11 @@ public final class GroupMember implements Group {
     }
 
     @Override
-    public DeploymentService deployments() {
+    public Deployments deployments() {
+        return deployments.api();
+    }
+
+    public DeploymentService deploymentService() {
         return deployments;
     }
 

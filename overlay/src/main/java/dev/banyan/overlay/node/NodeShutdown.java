@@ -129,8 +129,8 @@ final class NodeShutdown {
 
     /** Before the hooks stop, so that an interrupted hook does not count as failed. */
     private void stopDeployments() {
-        node.groups().forEach(group -> group.deployments().stop());
-        node.groups().forEach(group -> group.deployments().awaitStop());
+        node.groups().forEach(group -> group.deploymentService().stop());
+        node.groups().forEach(group -> group.deploymentService().awaitStop());
     }
 
     private void stopThreads() {

@@ -126,7 +126,7 @@ final class StatusReporter {
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
                 countByRole(group.roles().values()),
                 site(group),
-                group.deployments().summary());
+                group.deploymentService().summary());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

@@ -117,6 +117,11 @@ final class GroupMetrics {
                 "deployment",
                 byName(deployments, one -> one.behind() ? 1 : 0));
         all.gauges(
+                "banyan_deployment_unhealthy",
+                "1 if the node runs the desired version of a deployment, but its health check fails, else 0.",
+                "deployment",
+                byName(deployments, one -> one.unhealthy() ? 1 : 0));
+        all.gauges(
                 "banyan_deployment_rollout_unfinished",
                 "1 while the rollout of a deployment is running or paused, else 0.",
                 "deployment",

@@ -71,9 +71,18 @@ public record NodeStatus(
      * @param version the ID of the version that the node has activated; empty if there is none
      * @param behind whether the node is neither current nor waiting for its wave
      * @param unfinished whether the rollout is running or paused
+     * @param environment empty for the default environment; null from an older node
+     * @param unhealthy whether the health check has been failing since the node passed its health gate
      */
     public record Deployment(
-            String name, long generation, String state, String version, boolean behind, boolean unfinished) {}
+            String name,
+            long generation,
+            String state,
+            String version,
+            boolean behind,
+            boolean unfinished,
+            @Nullable String environment,
+            boolean unhealthy) {}
 
     /**
      * Totals over the running transfers.

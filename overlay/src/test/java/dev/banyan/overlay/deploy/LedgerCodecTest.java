@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
@@ -76,7 +77,8 @@ class LedgerCodecTest {
                 content,
                 Optional.of(content("v" + (number - 1))),
                 "role=web,tier=gold",
-                STRATEGY);
+                STRATEGY,
+                Optional.empty());
         Waves waves = new Waves(
                 2,
                 List.of(1, 5),
@@ -93,16 +95,18 @@ class LedgerCodecTest {
                         false,
                         waves,
                         new Targets(missed, 0),
-                        List.of(new Failure("web-1", 2, "the hook failed", List.of("no table")))));
+                        List.of(new Failure("web-1", 2, "the hook failed", List.of("no table"))),
+                        Migration.UNSUPPORTED));
+    }
+
+    private static LedgerCodec.Entry entry(Ledger ledger) {
+        return new LedgerCodec.Entry("main", new DeploymentKey("shop", ""), ledger, List.of());
     }
 
     private static LedgerCodec.Entry entry(int generations, int targets) {
-        return new LedgerCodec.Entry(
-                "main",
-                "shop",
-                new Ledger(IntStream.rangeClosed(1, generations)
-                        .mapToObj(number -> generation(number, content("v" + number, "logs"), targets))
-                        .toList()));
+        return entry(new Ledger(IntStream.rangeClosed(1, generations)
+                .mapToObj(number -> generation(number, content("v" + number, "logs"), targets))
+                .toList()));
     }
 
     @Test
@@ -118,8 +122,7 @@ class LedgerCodecTest {
     @Test
     void aLargeFleetKeepsItsWaveItsCountItsOfflineNamesAndItsHistory() {
         Ledger ledger = entry(20, 10_000).ledger();
-        Ledger read = LedgerCodec.decode(LedgerCodec.encode(new LedgerCodec.Entry("main", "shop", ledger)))
-                .ledger();
+        Ledger read = LedgerCodec.decode(LedgerCodec.encode(entry(ledger))).ledger();
         Progress progress = read.head().orElseThrow().progress();
         assertThat(read.generations()).hasSize(20);
         assertThat(progress.waves())
@@ -133,8 +136,7 @@ class LedgerCodecTest {
     @ParameterizedTest
     @ValueSource(strings = {"../etc", "/etc", "a/../../b", ""})
     void aSharedPathOutsideTheVersionIsRejected(String path) {
-        byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(
-                "main", "shop", new Ledger(List.of(generation(1, content("v", path), 1)))));
+        byte[] body = LedgerCodec.encode(entry(new Ledger(List.of(generation(1, content("v", path), 1)))));
         assertThatThrownBy(() -> LedgerCodec.decode(body)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -84,7 +84,12 @@ class RollingUpgradeTest {
             fleet.all().forEach(node -> node.install(release));
             List<NodeProcess> nodes = fleet.startAll().all();
             int half = (NODES + 1) / 2;
-            OldAndNewReleases releases = new OldAndNewReleases(fleet, directory, nodes.get(NODES - 1), nodes.get(1), release.equals(FORMER) ? ".app.versions" : "app.versions");
+            OldAndNewReleases releases = new OldAndNewReleases(
+                    fleet,
+                    directory,
+                    nodes.get(NODES - 1),
+                    nodes.get(1),
+                    release.equals(FORMER) ? ".app.versions" : "app.versions");
             releases.storeWithTheFormerBuild(CRAWLING);
             // The first source runs the former build, the second one this build.
             upgradeUnderLoad(fleet, nodes.get(NODES - 1), nodes.subList(0, half));

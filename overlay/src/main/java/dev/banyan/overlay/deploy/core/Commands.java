@@ -2,9 +2,11 @@ package dev.banyan.overlay.deploy.core;
 
 import dev.banyan.overlay.text.NameList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +47,9 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Checks that most of the members concerned accept commands from this node. */
     public void requireAuthorised() {
-        List<String> refusing = survey.in(Report.State.REFUSED);
+        List<String> refusing = survey.in(Report.State.REFUSED).stream()
+                .filter(member -> !survey.is(member, Report.Flag.OVERLAP))
+                .toList();
         if (refusing.size() > survey.targets().size()) {
             throw refusedBy(refusing, "run the command on a node that they follow");
         }
@@ -96,79 +100,173 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 && head.progress().waves().count() > 0));
     }
 
-    /** The warning that the selector no longer matches some targets; empty if it matches all. */
-    public Optional<String> droppedTargets() {
-        Targets before = ledger.live().map(head -> head.progress().targets()).orElse(Targets.NONE);
-        List<String> dropped = survey.in(Report.State.OTHER).stream()
-                .filter(member -> before.missed().containsKey(member))
-                .toList();
-        return dropped.isEmpty()
-                ? Optional.empty()
-                : Optional.of("no longer selected, and keeping the version that is running there: " + listed(dropped));
+    /**
+     * Checks that no member would be in two environments.
+     *
+     * @param others the ledgers of the name's other environments
+     */
+    public void requireNoOverlap(String selector, SortedMap<String, Ledger> others) {
+        // Members that labels have brought into two environments only count as refusing.
+        if (ledger.live()
+                .filter(head -> Selectors.same(head.selector(), selector))
+                .isPresent()) {
+            return;
+        }
+        others.forEach((environment, other) -> other.live().ifPresent(head -> {
+            List<String> both = Stream.concat(survey.with(Report.Flag.OVERLAP).stream(), survey.silent().stream())
+                    .filter(member -> survey.matches().test(member, head.selector()))
+                    .toList();
+            if (!both.isEmpty()
+                    || Selectors.implies(selector, head.selector())
+                    || Selectors.implies(head.selector(), selector)) {
+                throw new CommandRefusedException(
+                        "cannot deploy " + name + " to " + Selectors.text(selector)
+                                + ": that overlaps with the environment "
+                                + Environments.text(environment) + " (" + Selectors.text(head.selector()) + ")"
+                                + (both.isEmpty() ? "" : " on " + listed(both))
+                                + "; select other members with --where, or end that environment with 'banyan deployments remove'");
+            }
+        }));
     }
 
-    /** Starts a rollout, which this node drives. */
-    public Generation deploy(Stamp stamp, Content content, String selector, Strategy strategy, boolean supersede) {
+    /** Describes how a selector differs from the current one; empty if it does not. */
+    public Optional<String> selectorChange(String selector) {
+        return ledger.live()
+                .filter(head -> !Selectors.same(head.selector(), selector))
+                .map(head -> {
+                    List<String> added = Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
+                            .filter(member -> !survey.matches().test(member, head.selector()))
+                            .toList();
+                    List<String> dropped = survey.in(Report.State.OTHER).stream()
+                            .filter(member -> head.selector().isEmpty()
+                                    ? head.progress().targets().missed().containsKey(member)
+                                    : survey.matches().test(member, head.selector()))
+                            .toList();
+                    return "the selector of " + name + " changes from " + Selectors.text(head.selector()) + " to "
+                            + Selectors.text(selector)
+                            + (added.isEmpty() ? "" : "; newly selected: " + listed(added))
+                            + (dropped.isEmpty()
+                                    ? ""
+                                    : "; no longer selected, and keeping the version that is running there: "
+                                            + listed(dropped))
+                            + (Selectors.contradict(head.selector(), selector)
+                                    ? "; new members with " + head.selector()
+                                            + " will get nothing, so use --environment to deploy to both"
+                                    : "");
+                });
+    }
+
+    /** The shared paths after a deployment that names these. */
+    public Sharing sharing(List<String> share, List<String> unshare) {
+        Sharing before = ledger.sharing();
+        for (String path : Sharing.minus(unshare, before.shared())) {
+            before.shared().stream()
+                    .filter(other -> Sharing.contains(other, path) || Sharing.contains(path, other))
+                    .findFirst()
+                    .ifPresent(other -> {
+                        throw new CommandRefusedException(
+                                "cannot unshare " + path + ", because the shared path is " + other + "; name that one");
+                    });
+        }
+        Sharing next = before.unshare(unshare).share(share);
+        if (next.shared().size() > Sharing.PATHS_MAX) {
+            throw new CommandRefusedException(
+                    name + " would have " + next.shared().size() + " shared paths, and the limit is "
+                            + Sharing.PATHS_MAX + "; share their parent directory, or --unshare some");
+        }
+        return next;
+    }
+
+    /**
+     * Starts a rollout, which this node drives.
+     *
+     * @param unshare the paths that stop being shared; all others that are shared are added to those of the version
+     */
+    public Generation deploy(
+            Stamp stamp, Assignment version, List<String> unshare, Strategy strategy, boolean supersede) {
+        String selector = version.selector();
         requireDeployable(selector, strategy, supersede);
-        Optional<Content> stable = ledger.head().flatMap(Generation::lastStable);
+        Sharing sharing = sharing(version.content().shared(), unshare);
+        Content content =
+                version.content().file().isEmpty() ? version.content().withShared(sharing.shared()) : version.content();
+        StableVersions stable = ledger.stable();
+        Optional<Assignment> current = ledger.head()
+                .flatMap(head -> head.lastStable().map(last -> Assignment.of(head.lastStableSelector(), last, "")));
+        Optional<Assignment> fallback = current.filter(one -> survey.concerns(one, selector))
+                .or(() -> stable.first(one -> survey.concerns(one, selector)))
+                .or(() -> current);
+        Intent intent = intent(
+                        stamp,
+                        Intent.Kind.DEPLOY,
+                        Assignment.of(selector, content, version.fingerprint()),
+                        fallback,
+                        strategy)
+                .with(strategy, new Intent.Details(stable, version.fingerprint(), selector, false, sharing));
         return start(
-                intent(stamp, Intent.Kind.DEPLOY, selector, content, stable, strategy),
+                intent,
                 Progress.Phase.RUNNING,
                 strategy.waveSize(survey.targets().size()));
     }
 
-    /**
-     * Returns to a version that was stable. No driver is needed: members switch on their own, in batches.
-     *
-     * @param digits the beginning of a version ID; empty for the version before the desired one
-     */
-    public Generation rollback(Stamp stamp, Optional<String> digits) {
+    /** Returns each member to a version that was stable for it. No driver is needed: members switch on their own. */
+    public Generation rollback(Stamp stamp, Rollback.Request request) {
         Generation head = live();
-        Content target = digits.map(this::stableVersion).orElseGet(() -> previous(head));
+        Progress progress = head.progress();
+        if (!head.phase().isFinal()
+                && head.lastStable().isEmpty()
+                && request.version().isEmpty()
+                && request.scope().isEmpty()) {
+            return head.with(progress.takenOver(
+                    self, Progress.Phase.ABORTED, progress.waves().closed(), progress.targets()));
+        }
+        Rollback.Plan plan = new Rollback(name, ledger, head, survey.relativeTo(head), request).plan();
         Intent undone = head.intent();
-        Intent intent = intent(
-                stamp, Intent.Kind.ROLLBACK, head.lastStableSelector(), target, predecessor(target), undone.strategy());
-        return start(intent, Progress.Phase.COMPLETE, head.progress().waves().limit());
-    }
-
-    private Content previous(Generation head) {
-        if (head.phase() == Progress.Phase.ABORTED && head.intent().stable().isPresent()) {
-            throw new CommandRefusedException("the last deployment of " + name
-                    + " has already been rolled back; to go further back, choose a version from "
-                    + "'banyan deployments history' with --version-id");
+        if (plan.continues()
+                && undone.kind() == Intent.Kind.ROLLBACK
+                && (undone.isImmediate() || !request.immediate())
+                && survey.in(Report.State.FAILED).isEmpty()) {
+            return head;
         }
-        Optional<Content> previous =
-                head.phase() == Progress.Phase.COMPLETE && head.intent().kind() == Intent.Kind.DEPLOY
-                        ? predecessor(head.intent().desired())
-                        : head.intent().stable();
-        return previous.orElseThrow(() -> new CommandRefusedException(
-                name + " has no earlier stable version; deploy one, or end the deployment with "
-                        + "'banyan deployments remove', after which 'banyan rollback' applies to sent versions"));
+        Intent intent = intent(stamp, Intent.Kind.ROLLBACK, plan.target(), plan.earlier(), undone.strategy())
+                .with(
+                        undone.strategy(),
+                        new Intent.Details(
+                                plan.stable(),
+                                plan.target().fingerprint(),
+                                plan.scope(),
+                                request.immediate(),
+                                restoredSharing(plan.target())));
+        return start(intent, Progress.Phase.COMPLETE, progress.waves().limit());
     }
 
-    /** The stable version that the last successful deployment of this one replaced. Deploying a version twice does not change it. */
-    private Optional<Content> predecessor(Content content) {
-        return ledger.generations().stream()
-                .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY
-                        && one.phase() == Progress.Phase.COMPLETE
-                        && one.intent().desired().equals(content))
-                .flatMap(one -> one.intent().stable().stream())
-                .filter(stable -> !stable.equals(content))
-                .findFirst();
+    private Sharing restoredSharing(Assignment target) {
+        Sharing all = ledger.sharing().share(target.content().shared());
+        // Members keep the paths beyond the limit on their own.
+        return new Sharing(all.shared().stream().limit(Sharing.PATHS_MAX).toList(), all.unshared());
     }
 
-    private Content stableVersion(String digits) {
-        String prefix = digits.strip().toLowerCase(Locale.ROOT);
-        List<Content> matching = ledger.generations().stream()
-                .flatMap(one -> Stream.concat(one.lastStable().stream(), one.intent().stable().stream()))
-                .filter(content -> !prefix.isEmpty() && content.version().startsWith(prefix))
-                .toList();
-        long versions = matching.stream().map(Content::version).distinct().count();
-        if (versions != 1) {
-            throw new CommandRefusedException((versions == 0 ? "no stable version" : "more than one version") + " of "
-                    + name + " starts with '" + digits + "'; 'banyan deployments history' lists the versions");
+    /**
+     * The version that a promotion from this deployment deploys.
+     *
+     * @param digits the beginning of the ID of a version that was stable; empty for the current one, which must have succeeded
+     */
+    public Assignment promoted(Optional<String> digits) {
+        Generation head = live();
+        if (digits.isPresent()) {
+            return Rollback.find(name, ledger, digits.get()).get(0);
         }
-        return matching.get(0);
+        List<String> unhealthy = survey.relativeTo(head).with(Report.Flag.UNHEALTHY);
+        if (head.phase() != Progress.Phase.COMPLETE || !unhealthy.isEmpty()) {
+            throw new CommandRefusedException(
+                    "cannot promote " + name + ": "
+                            + (head.phase() == Progress.Phase.COMPLETE
+                                    ? "it is unhealthy on " + listed(unhealthy)
+                                    : head.phase().isWatched()
+                                            ? "its rollout has not ended"
+                                            : "its last rollout has failed")
+                            + "; to promote a stable version regardless, choose it from 'banyan deployments history' with --version-id");
+        }
+        return head.intent().assignment();
     }
 
     /** Ends the deployment. */
@@ -179,12 +277,19 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .orElseGet(this::live);
         Intent.Kind kind = deleteFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE;
         Intent intent = intent(
-                stamp,
-                kind,
-                last.selector(),
-                last.intent().desired(),
-                Optional.empty(),
-                last.intent().strategy());
+                        stamp,
+                        kind,
+                        Assignment.of(last.selector(), last.intent().desired(), ""),
+                        Optional.empty(),
+                        last.intent().strategy())
+                .with(
+                        last.intent().strategy(),
+                        new Intent.Details(
+                                StableVersions.NONE,
+                                "",
+                                last.selector(),
+                                false,
+                                restoredSharing(last.intent().assignment())));
         return new Generation(intent, initial(Progress.Phase.COMPLETE, 0, Targets.NONE));
     }
 
@@ -202,15 +307,51 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
      *
      * @param forgetOffline whether the targets that do not respond stop counting towards the reachable share
      */
-    public Generation resume(boolean forgetOffline) {
+    public Generation resume(boolean forgetOffline, Migration.Decision decision) {
         Generation head = unfinished("resume");
-        Progress progress =
-                head.phase() == Progress.Phase.FAILED ? head.progress().retried() : head.progress();
+        Progress progress = head.phase() == Progress.Phase.FAILED || decision == Migration.Decision.RETRY
+                ? head.progress().retried()
+                : head.progress();
         Waves waves = head.phase() == Progress.Phase.HELD ? progress.waves().promote() : progress.waves();
         Targets targets = forgetOffline
                 ? new Targets(progress.targets().updated(survey).aged().missed(), 0)
                 : progress.targets();
-        return head.with(progress.takenOver(self, Progress.Phase.RUNNING, waves, targets));
+        Set<String> switched = new TreeSet<>(targets.switched());
+        head.progress().failures().forEach(failure -> switched.remove(failure.member()));
+        return head.with(progress.takenOver(self, Progress.Phase.RUNNING, waves, targets.withSwitched(switched))
+                .with(resumed(progress, decision)));
+    }
+
+    private Migration resumed(Progress progress, Migration.Decision decision) {
+        Migration migration = progress.migration();
+        String member = migration.member();
+        boolean isUnknown = migration.state() == Migration.State.UNKNOWN;
+        if (!isUnknown && migration.state() != Migration.State.FAILED) {
+            if (decision != Migration.Decision.NONE) {
+                throw new CommandRefusedException(
+                        "no migration of " + name + " has failed or has an unknown outcome; omit --migration");
+            }
+            return migration.state() != Migration.State.UNSUPPORTED
+                    ? migration
+                    : progress.waves().count() > 0
+                            ? migration.in(Migration.State.DONE)
+                            : migration.planned(survey, progress.targets(), 0);
+        }
+        // The member has returned, and knows the outcome or will.
+        if (isUnknown && (survey.is(member, Report.Flag.MIGRATING) || survey.is(member, Report.Flag.MIGRATED))) {
+            return migration.in(Migration.State.RUNNING);
+        }
+        if (decision == Migration.Decision.SKIP) {
+            return migration.in(Migration.State.DONE);
+        }
+        if (decision == Migration.Decision.RETRY || !isUnknown) {
+            return migration.planned(survey, progress.targets(), migration.run() + 1);
+        }
+        if (!survey.targets().containsKey(member) || survey.is(member, Report.Flag.MIGRATION_UNKNOWN)) {
+            throw new CommandRefusedException("the outcome of the migration of " + name + " on " + member
+                    + " is unknown; check it, and resume with --migration retry or --migration skip");
+        }
+        return migration.in(Migration.State.RUNNING);
     }
 
     /** Has the members verify their files, restore modified ones, and retry a failed activation. */
@@ -241,12 +382,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private Intent intent(
-            Stamp stamp,
-            Intent.Kind kind,
-            String selector,
-            Content desired,
-            Optional<Content> stable,
-            Strategy strategy) {
+            Stamp stamp, Intent.Kind kind, Assignment desired, Optional<Assignment> stable, Strategy strategy) {
         long number = ledger.head().map(head -> head.intent().number()).orElse(0L) + 1;
         if (number > Intent.NUMBER_MAX) {
             throw new CommandRefusedException("the generation number of " + name
@@ -260,14 +396,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 self,
                 stamp.createdMillis(),
                 stamp.message(),
-                selector,
-                desired,
-                stable,
-                ledger.head()
-                        .filter(head -> stable.isPresent())
-                        .map(Generation::lastStableSelector)
-                        .orElse(selector),
-                strategy);
+                desired.selector(),
+                desired.content(),
+                stable.map(Assignment::content),
+                stable.orElse(desired).selector(),
+                strategy,
+                Optional.empty());
     }
 
     private Generation start(Intent intent, Progress.Phase phase, int limit) {
@@ -275,7 +409,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private Progress initial(Progress.Phase phase, int limit, Targets targets) {
-        return new Progress(new Progress.Turn(1, self, 0), phase, 0, false, Waves.none(limit), targets, List.of());
+        Migration last = ledger.head().map(head -> head.progress().migration()).orElse(Migration.UNSUPPORTED);
+        return new Progress(
+                new Progress.Turn(1, self, 0),
+                phase,
+                0,
+                false,
+                Waves.none(limit),
+                targets.withSwitched(List.of()),
+                List.of(),
+                phase.isFinal() ? last.in(Migration.State.DONE) : last.planned(survey, targets, 0));
     }
 
     /** Only a rollout that has succeeded shows that the members that missed it are gone, and not just cut off. */

@@ -17,6 +17,10 @@ public record Content(
         shared = List.copyOf(shared);
     }
 
+    public Content withShared(List<String> paths) {
+        return new Content(manifest, digest, streamBytes, withOwners, file, paths);
+    }
+
     /** The version ID that users and hooks see. */
     public String version() {
         return digest.isEmpty() ? manifest : digest;

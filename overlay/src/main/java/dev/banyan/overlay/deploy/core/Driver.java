@@ -9,6 +9,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Advances one rollout for one epoch, from surveys of the members. It needs only the ledger to begin, so any node can take over.
@@ -16,7 +18,7 @@ import java.util.TreeSet;
  * <p>A pure state machine: one thread, time and a survey in, the next progress out.
  */
 public final class Driver {
-    /** A member that does not start or continue its activation for this long has failed. It outlasts the repair of the tree. */
+    /** A member that does not start its activation, or does not respond after that, for this long has failed. It outlasts the repair of the tree. */
     public static final Duration SILENCE = Duration.ofSeconds(30);
 
     /** The highest number of failures that a rollout may tolerate, because the record names them. */
@@ -31,7 +33,15 @@ public final class Driver {
     /** Stands for the members of an inherited wave that are silent and whose names did not fit into the record. */
     private static final String UNNAMED = "(unnamed member)";
 
-    private record Silence(long sinceNanos, int surveys) {}
+    private record Silence(long sinceNanos, int surveys) {
+        Silence continued() {
+            return new Silence(sinceNanos, surveys + 1);
+        }
+
+        boolean isOver(long nowNanos) {
+            return surveys >= MISSED_SURVEYS_MIN && nowNanos - sinceNanos >= SILENCE.toNanos();
+        }
+    }
 
     private final Map<String, Silence> silences = new TreeMap<>();
 
@@ -39,23 +49,44 @@ public final class Driver {
     private final Set<String> wave = new TreeSet<>();
 
     private final Set<String> pending = new TreeSet<>();
+    /** The members that have passed their health gate. */
+    private final Set<String> switched = new TreeSet<>();
+
+    /** The members whose health has been undecided since the next step became due; null while none is due. */
+    private @Nullable Set<String> awaited;
+
+    private @Nullable Silence migratorSilence;
+    private OptionalLong bakeStartNanos = OptionalLong.empty();
     private int waveNumber;
     private OptionalLong waveEndNanos = OptionalLong.empty();
 
-    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a driven phase. */
+    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a watched phase. */
     public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
         Survey survey = raw.relativeTo(head);
         Progress progress = head.progress();
         Strategy.Gate gate = head.intent().strategy().gate();
-        Targets targets = progress.targets().updated(survey);
         trackWave(head, survey);
+        trackSwitched(progress, survey);
+        Targets targets = progress.targets().updated(survey).withSwitched(switched);
         if (isCutOff(gate, targets, survey)) {
             silences.clear();
+            bakeStartNanos = OptionalLong.empty();
         }
         List<Failure> failures = failures(nowNanos, head, survey);
-        failures.forEach(failure -> pending.remove(failure.member()));
+        for (Failure failure : failures) {
+            pending.remove(failure.member());
+            switched.remove(failure.member());
+        }
         if (failures.size() > gate.maxFailures()) {
             return Optional.of(stop(head, targets, failures));
+        }
+        if (!progress.phase().isDriven()) {
+            return failures.equals(progress.failures())
+                    ? Optional.empty()
+                    : Optional.of(progress.step(progress.phase(), progress.waves(), progress.targets(), failures));
+        }
+        if (progress.migration().state() == Migration.State.RUNNING) {
+            return awaitMigration(nowNanos, head, survey, failures);
         }
         boolean isReachable =
                 !survey.targets().isEmpty() && gate.isReachable(survey.targets().size(), targets.known());
@@ -102,6 +133,66 @@ public final class Driver {
                 .isPresent());
     }
 
+    private void trackSwitched(Progress progress, Survey survey) {
+        switched.addAll(progress.targets().switched());
+        survey.reports().forEach((member, report) -> {
+            if (report.state().hasPassed()) {
+                switched.add(member);
+            } else if (!report.state().follows()) {
+                switched.remove(member);
+            }
+        });
+    }
+
+    private Optional<Progress> awaitMigration(long nowNanos, Generation head, Survey survey, List<Failure> failures) {
+        Progress progress = head.progress();
+        Migration migration = progress.migration();
+        Report report = Optional.ofNullable(survey.targets().get(migration.member()))
+                .filter(known -> known.state() != Report.State.BEHIND)
+                .orElseGet(() -> Report.of(Report.State.BEHIND, ""));
+        if (report.is(Report.Flag.MIGRATION_FAILED)) {
+            // The other members depend on it, so it is never tolerated.
+            Failure failure = new Failure(migration.member(), 0, report.detail(), report.output());
+            return Optional.of(stop(
+                            head,
+                            progress.targets(),
+                            Stream.concat(Stream.of(failure), failures.stream()).toList())
+                    .with(migration.in(Migration.State.FAILED)));
+        }
+        boolean isBusy = report.is(Report.Flag.MIGRATING) || report.state() == Report.State.FETCHING;
+        migratorSilence = migratorSilence == null || isBusy ? new Silence(nowNanos, 0) : migratorSilence.continued();
+        boolean isDone = report.is(Report.Flag.MIGRATED);
+        if (!isDone && !report.is(Report.Flag.MIGRATION_UNKNOWN) && !migratorSilence.isOver(nowNanos)) {
+            return Optional.empty();
+        }
+        return Optional.of(progress.step(
+                        isDone ? Progress.Phase.RUNNING : Progress.Phase.PAUSED,
+                        progress.waves(),
+                        progress.targets(),
+                        failures)
+                .with(migration.in(isDone ? Migration.State.DONE : Migration.State.UNKNOWN)));
+    }
+
+    /**
+     * Whether each member whose health was undecided when the next step became due has recovered or failed. Later doubts do not count, because a large fleet
+     * always has some.
+     */
+    private boolean isHealthDecided(Survey survey) {
+        Set<String> undecided = new TreeSet<>(switched);
+        survey.targets().forEach((member, report) -> {
+            if (report.is(Report.Flag.SUSPECT)) {
+                undecided.add(member);
+            } else if (report.state().hasPassed() || report.state() == Report.State.STAGED) {
+                undecided.remove(member);
+            }
+        });
+        if (awaited != null) {
+            undecided.retainAll(awaited);
+        }
+        awaited = undecided.isEmpty() ? null : undecided;
+        return undecided.isEmpty();
+    }
+
     private void open(int number, List<String> members) {
         waveNumber = number;
         waveEndNanos = OptionalLong.empty();
@@ -124,6 +215,9 @@ public final class Driver {
         head.progress().failures().forEach(failure -> failures.put(failure.member(), failure));
         Set<String> silent = new TreeSet<>(pending);
         silent.addAll(survey.in(Report.State.BEHIND));
+        switched.stream()
+                .filter(member -> !survey.reports().containsKey(member))
+                .forEach(silent::add);
         survey.reports().forEach((member, report) -> {
             Report.State state = report.state();
             if (state == Report.State.FAILED
@@ -138,15 +232,15 @@ public final class Driver {
         });
         silences.keySet().retainAll(silent);
         for (String member : silent) {
-            Silence silence = silences.merge(
-                    member, new Silence(nowNanos, 1), (old, fresh) -> new Silence(old.sinceNanos(), old.surveys() + 1));
-            if (silence.surveys() >= MISSED_SURVEYS_MIN && nowNanos - silence.sinceNanos() >= SILENCE.toNanos()) {
+            Silence silence = silences.merge(member, new Silence(nowNanos, 1), (old, fresh) -> old.continued());
+            if (silence.isOver(nowNanos)) {
                 fail(
                         failures,
                         member,
                         survey.reports().containsKey(member)
                                 ? "did not receive the deployment's record within " + SILENCE.toSeconds() + " s"
-                                : "stopped responding after it was told to activate",
+                                : "stopped responding after it "
+                                        + (switched.contains(member) ? "had switched" : "was told to activate"),
                         List.of());
             }
         }
@@ -188,6 +282,15 @@ public final class Driver {
                 return Optional.of(
                         progress.step(Progress.Phase.HELD, progress.waves().closed(), targets, failures));
             }
+            if (bakeStartNanos.isEmpty()) {
+                bakeStartNanos = OptionalLong.of(nowNanos);
+            }
+            if ((!passed.isEmpty()
+                            && nowNanos - bakeStartNanos.getAsLong()
+                                    < strategy.bake().toNanos())
+                    || !isHealthDecided(survey)) {
+                return Optional.empty();
+            }
             return Optional.of(
                     passed.isEmpty()
                             ? stop(head, targets, failures)
@@ -219,8 +322,20 @@ public final class Driver {
                 && nowNanos - waveEndNanos.getAsLong() < strategy.interval().toNanos()) {
             return Optional.empty();
         }
+        if (!isHealthDecided(survey)) {
+            return Optional.empty();
+        }
+        Migration migration = progress.migration();
+        if (migration.state() == Migration.State.PLANNED) {
+            migration = migration.member().isEmpty() ? migration.planned(survey, targets, migration.run()) : migration;
+            if (!migration.member().isEmpty()) {
+                return Optional.of(progress.step(Progress.Phase.RUNNING, progress.waves(), targets, failures)
+                        .with(migration.in(Migration.State.RUNNING)));
+            }
+        }
         return Optional.of(
-                progress.step(Progress.Phase.RUNNING, startWave(head, survey, staged, canaries), targets, failures));
+                progress.step(Progress.Phase.RUNNING, startWave(head, survey, staged, canaries), targets, failures)
+                        .with(migration.in(Migration.State.DONE)));
     }
 
     private Waves startWave(Generation head, Survey survey, List<String> staged, int canaries) {

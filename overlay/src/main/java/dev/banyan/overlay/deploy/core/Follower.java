@@ -1,21 +1,21 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converges one member on one deployment: downloads the version, switches to it in its wave or with a permit, and runs the health gate.
+ * Converges one member on one deployment: downloads the version, switches to it in its wave or with a permit, and watches its health.
  *
  * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Call {@link #reconcile} after every input.
  */
 public final class Follower {
-    /** Executes the effects. Must not call the follower; results arrive later as input. */
+    /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
         /** Looks for a version, and reads its files if {@code verify} is set. The result is {@link #inspected}. */
         void inspect(long number, Content content, boolean verify);
@@ -32,20 +32,59 @@ public final class Follower {
         /** Switches atomically and runs the hook, unless that run has a recorded result. The result is {@link #activated}. */
         void activate(Installed installed, Intent intent);
 
+        /** Runs the hook before the switch, or the one after the health gate. The result is {@link #activated}. */
+        void run(Program hook, Installed installed, Intent intent);
+
+        /** Ends the hook that {@link #activate} or {@link #run} has started, and its children. Its result still arrives. */
+        void cancel();
+
+        /** Stores {@link #stored} and, only if that succeeds, runs the migration. The result is {@link #migrated}. */
+        void migrate(Intent intent, String previousVersion);
+
         /** Runs the health check once. The result is {@link #checked}. */
-        void check(Installed installed, Intent intent);
+        void check(long number, Installed installed, Intent intent);
 
         /** Deletes the stored activation, and the versions too if {@code deleteFiles} is set. */
         void forget(boolean deleteFiles);
     }
 
+    /** The programs in {@code banyan.receive}. */
+    public enum Program {
+        BEFORE_ROLLOUT,
+        BEFORE_SWITCH,
+        HOOK,
+        HEALTH_CHECK,
+        AFTER_HEALTHY
+    }
+
     /**
      * The programs that the member has.
      *
-     * @param hook whether {@code banyan.receive.hook} is set
-     * @param healthCheck whether {@code banyan.receive.health-check} is set
+     * @param checkInterval the pause between health checks outside a rollout
+     * @param checkThreshold the consecutive failed checks that make the member unhealthy
      */
-    public record Programs(boolean hook, boolean healthCheck) {}
+    public record Programs(Set<Program> configured, Duration checkInterval, int checkThreshold) {
+        boolean has(Program program) {
+            return configured.contains(program);
+        }
+
+        /** Adds the flags that follow from the programs. */
+        public Report describe(Report report) {
+            return report.with(Report.Flag.CHECKED, has(Program.HOOK) || has(Program.HEALTH_CHECK))
+                    .with(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT));
+        }
+    }
+
+    /**
+     * The state that survives a restart.
+     *
+     * @param environment the one that the member follows or has last followed
+     */
+    public record Stored(
+            Optional<Installed> installed, Lineage lineage, String environment, List<Migrator.Run> migrations) {
+        /** The member has never followed the name. */
+        public static final Stored NONE = new Stored(Optional.empty(), Lineage.NONE, "", List.of());
+    }
 
     /**
      * The result of a switch, hook or health check.
@@ -57,100 +96,82 @@ public final class Follower {
         public static final Result OK = new Result("", List.of());
     }
 
-    /** After a rollout, a failed member tries again this often, with doubling delays. */
-    private static final int RETRIES_MAX = 5;
-
-    private static final long FIRST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final String self;
     private final Programs programs;
     private final Actions actions;
     private final Staging staging;
-    private final PermitClient permit;
+    private final Switcher switcher;
+    private final Migrator migrator;
 
-    private Ledger ledger = Ledger.EMPTY;
+    private Environments environments = Environments.NONE;
+    private String environment;
     private List<Generation> heads = List.of();
     private Lineage lineage;
-    private Predicate<String> matches = selector -> false;
     private boolean isTarget;
-    private Optional<Installed> installed;
     private @Nullable Goal goal;
 
-    /** Whether the switch, the hook or a health check is running. */
-    private boolean busy;
+    /** The state for which the goal was computed; null if the records or labels have changed since. */
+    private @Nullable Stored planned;
 
-    /** Null unless the health gate is open. */
-    private @Nullable HealthGate gate;
-
-    private long checkNanos;
-    private int retries;
-    private long retryNanos;
-
-    /** @param stored the last activation that was saved */
-    public Follower(
-            long nowNanos,
-            String self,
-            Programs programs,
-            Optional<Installed> stored,
-            Lineage lineage,
-            Actions actions) {
+    public Follower(long nowNanos, String self, Programs programs, Stored stored, Actions actions) {
         this.self = self;
         this.programs = programs;
-        this.installed = stored;
-        this.lineage = lineage;
+        this.environment = stored.environment();
+        this.lineage = stored.lineage();
         this.actions = actions;
         this.staging = new Staging(actions);
-        this.permit = new PermitClient(actions::permit);
-        this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
+        this.switcher = new Switcher(
+                nowNanos,
+                new Switcher.Wiring(self, programs, staging, actions, this::save, id -> ledger().find(id)),
+                stored.installed());
+        this.migrator = new Migrator(stored.migrations(), actions);
     }
 
     /**
-     * Sets the records of the authorised authors.
+     * Sets the records of the authorised authors, and the member's labels.
      *
-     * @param next their merged ledger
-     * @param authorHeads the last generation of each author
-     * @param selects whether a selector matches the member
+     * @param next their merged ledgers
+     * @param authorHeads the last generation of each author, by environment
      */
-    public void update(Ledger next, List<Generation> authorHeads, Predicate<String> selects) {
-        ledger = next;
-        heads = authorHeads;
-        matches = selects;
-        isTarget = ledger.head()
-                .filter(head -> matches.test(head.selector()) || isUndoing(head))
-                .isPresent();
-        lineage = lineage.at(lineage.generation(), ledger, heads);
+    public void update(Environments next, Function<String, List<Generation>> authorHeads) {
+        environments = next;
+        List<String> selecting = next.selecting();
+        environment = selecting.size() == 1 ? selecting.get(0) : environment;
+        heads = authorHeads.apply(environment);
+        lineage = lineage.at(lineage.generation(), ledger(), heads);
+        planned = null;
     }
 
-    /** Whether the member has to return from a rollout that selected it, although the restored selector does not. */
-    private boolean isUndoing(Generation head) {
-        return head.reverts()
-                && installed
-                        .filter(last -> ledger.generations().stream()
-                                .anyMatch(one -> one.phase() != Progress.Phase.COMPLETE
-                                        && (last.generation().equals(one.id())
-                                                || last.generation().equals(head.id()))
-                                        && matches.test(one.intent().selector())))
-                        .isPresent();
+    private Ledger ledger() {
+        return environments.ledger(environment);
     }
 
-    /** Whether the current generation applies to the member. */
-    public boolean isTarget() {
-        return isTarget;
+    /** The member's part in the name, as of the last {@link #reconcile}. */
+    public Standing standing(long nowNanos) {
+        return new Standing(environments, environment, isTarget, report(nowNanos));
     }
 
-    /** The member's position, to be stored after each {@link #reconcile}. */
-    public Lineage lineage() {
-        return lineage;
+    /** Whether the member is no target, and none of its hooks is running. */
+    public boolean isIdle() {
+        return !isTarget && !switcher.isActivating() && !migrator.isRunning();
+    }
+
+    /** The state to be stored after each {@link #reconcile}. */
+    public Stored stored() {
+        return new Stored(switcher.installed(), lineage, environment, migrator.runs());
     }
 
     public void inspected(long number, Inspection result) {
         staging.inspected(number, result);
     }
 
-    /** Inspects the member's versions again, to detect drift. */
+    /** Inspects the member's versions again, to detect drift. A verification also runs the health check. */
     public void refresh(boolean verify) {
-        if (!busy || gate != null) {
+        if (!switcher.isSwitching()) {
             staging.refresh(verify);
+        }
+        if (verify) {
+            switcher.health.verify();
         }
     }
 
@@ -165,214 +186,107 @@ public final class Follower {
     }
 
     public void permitted(long nowNanos, Permits.Request request, Permits.Reply reply) {
-        permit.replied(nowNanos, request, reply);
+        switcher.permit.replied(nowNanos, request, reply);
     }
 
     public void activated(long nowNanos, Result result) {
-        busy = false;
-        staging.switched();
-        if (!result.failure().isEmpty() || !programs.healthCheck()) {
-            finish(nowNanos, result);
-        } else if (goal != null) {
-            gate = new HealthGate(nowNanos, goal.head().intent().strategy().gate());
-            checkNanos = nowNanos;
-        }
+        switcher.ran(nowNanos, result);
     }
 
-    public void checked(long nowNanos, Result result) {
-        busy = false;
-        checkNanos = nowNanos + HealthGate.INTERVAL_NANOS;
-        if (gate != null && gate.checked(nowNanos, result.failure().isEmpty()) != Installed.Outcome.PENDING) {
-            finish(nowNanos, result);
-        }
+    public void checked(long nowNanos, long number, Result result) {
+        switcher.checked(nowNanos, number, result);
     }
 
-    private void finish(long nowNanos, Result result) {
-        boolean isHealthy = result.failure().isEmpty();
-        gate = null;
-        save(installed
-                .orElseThrow()
-                .ended(
-                        isHealthy ? Installed.Outcome.HEALTHY : Installed.Outcome.FAILED,
-                        result.failure(),
-                        result.output()));
-        retryNanos = nowNanos + (FIRST_RETRY_NANOS << retries);
-        if (isHealthy) {
-            permit.release();
-        } else {
-            permit.failed(nowNanos);
-        }
+    /** @param isKnown false if the migration was ended before it could report its outcome */
+    public void migrated(Result result, boolean isKnown) {
+        migrator.ended(result, isKnown);
     }
 
     private void save(Installed next) {
-        lineage = lineage.at(next.generation(), ledger, heads);
-        installed = Optional.of(next);
+        lineage = lineage.at(next.generation(), ledger(), heads);
         actions.save(next);
     }
 
     /** Takes the steps that are due, and returns when to call it again at the latest, or {@link TreeProtocol#NEVER}. */
     public long reconcile(long nowNanos) {
-        Goal next = ledger.live()
-                .filter(head -> isTarget && !lineage.isAheadOf(ledger))
-                .map(head -> Goal.of(ledger, head, self, installed, matches.test(head.lastStableSelector())))
-                .orElse(null);
-        if (next == null) {
-            stopFollowing();
-            return TreeProtocol.NEVER;
+        if (!stored().equals(planned)) {
+            plan();
         }
-        if (goal == null || !goal.token().equals(next.token())) {
-            retries = 0;
-            if (permit.isFailed()) {
-                permit.release();
-            }
+        Goal to = goal;
+        if (to == null) {
+            return stopFollowing(nowNanos);
         }
-        goal = next;
-        long wakeNanos = staging.reconcile(nowNanos, next, installed);
-        if (!busy) {
-            wakeNanos = Math.min(wakeNanos, advance(nowNanos, next));
+        long wakeNanos = staging.reconcile(nowNanos, to, switcher.installed());
+        Migration migration = to.head().progress().migration();
+        if (to.isRollout()
+                && migration.state() == Migration.State.RUNNING
+                && migration.member().equals(self)
+                && programs.has(Program.BEFORE_ROLLOUT)
+                && staging.has(to, to.head().intent().desired(), switcher.installed())) {
+            migrator.start(
+                    to.head(),
+                    switcher.installed().map(last -> last.content().version()).orElse(""));
         }
-        return Math.min(wakeNanos, permit.poll(nowNanos));
+        return Math.min(wakeNanos, switcher.reconcile(nowNanos, to));
     }
 
-    private void stopFollowing() {
-        goal = null;
-        gate = null;
+    private void plan() {
+        planned = stored();
+        Optional<Installed> installed = switcher.installed();
+        // A member in two environments switches only to undo a deployment of its own environment.
+        Optional<Goal> next = Goal.of(ledger(), self, installed, environments.matches())
+                .filter(to -> environments.selecting().size() < 2
+                        || (to.head().reverts()
+                                && installed
+                                        .filter(last -> to.undoes(ledger(), last, environments.matches()))
+                                        .isPresent()));
+        isTarget = next.isPresent();
+        goal = next.filter(to -> obstacle().isEmpty()).orElse(null);
+    }
+
+    /** The reason why a target must not follow the head of the ledger. */
+    private Optional<String> obstacle() {
+        if (lineage.isAheadOf(ledger())) {
+            return Optional.of("runs a generation whose record is no longer valid; deploy again");
+        }
+        return ledger().head()
+                .filter(head -> !head.phase().isFinal()
+                        && programs.has(Program.BEFORE_ROLLOUT)
+                        && head.progress().migration().state() == Migration.State.UNSUPPORTED)
+                .map(head -> head.progress().turn().driver()
+                        + " runs an earlier release, which would skip banyan.receive.before-rollout; upgrade it");
+    }
+
+    private long stopFollowing(long nowNanos) {
         staging.clear();
-        permit.release();
-        Intent removal = ledger.head()
-                .filter(head -> head.intent().removes() && !lineage.isAheadOf(ledger))
+        Intent removal = ledger().head()
+                .filter(head -> head.intent().removes() && !lineage.isAheadOf(ledger()))
                 .map(Generation::intent)
                 .orElse(null);
+        boolean deletes = removal != null
+                && removal.kind() == Intent.Kind.PURGE
+                && environments.matches().test(removal.selector())
+                && environments.selecting().isEmpty();
+        long wakeNanos = switcher.windDown(nowNanos, deletes);
         // A member that has been removed without its files still has to delete them on request.
-        if (removal != null && !busy && (installed.isPresent() || lineage.precedes(removal))) {
-            lineage = lineage.at(removal.id(), ledger, heads);
-            installed = Optional.empty();
-            actions.forget(removal.kind() == Intent.Kind.PURGE && isTarget);
+        if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.precedes(removal))) {
+            lineage = lineage.at(removal.id(), ledger(), heads);
+            switcher.forget();
+            actions.forget(deletes);
         }
+        return wakeNanos;
     }
 
-    private long advance(long nowNanos, Goal to) {
-        Content run = to.run()
-                .or(() -> installed
-                        .filter(last -> last.outcome() == Installed.Outcome.PENDING)
-                        .map(Installed::content))
-                .orElse(null);
-        Installed last = installed.filter(known -> known.content().equals(run)).orElse(null);
-        if (last != null && last.outcome() == Installed.Outcome.PENDING) {
-            return resume(nowNanos, to, last);
-        }
-        gate = null;
-        boolean mayRetry = last != null
-                && last.outcome() == Installed.Outcome.FAILED
-                && to.head().phase().isFinal()
-                && retries < RETRIES_MAX;
-        boolean isRetry = mayRetry && nowNanos >= retryNanos;
-        if (run != null && staging.has(to, run, installed) && (last == null || isRetry || isOutdated(to, last))) {
-            if (mayStart(nowNanos, to, isRetry)) {
-                start(to, run, isRetry);
-            }
-            return TreeProtocol.NEVER;
-        }
-        if (!permit.isFailed()) {
-            permit.release();
-        }
-        if (last != null
-                && last.outcome() == Installed.Outcome.HEALTHY
-                && !last.token().equals(to.token())
-                && to.target().equals(to.run())
-                && staging.has(to, last.content(), installed)
-                && isLinked(last)) {
-            save(last.confirmed(to));
-        }
-        return mayRetry && !isRetry ? retryNanos : TreeProtocol.NEVER;
-    }
-
-    /** Continues an activation, also after a restart. */
-    private long resume(long nowNanos, Goal to, Installed last) {
-        if (gate != null && nowNanos < checkNanos) {
-            return checkNanos;
-        }
-        busy = true;
-        if (gate == null) {
-            actions.activate(last, to.head().intent());
-        } else {
-            actions.check(last, to.head().intent());
-        }
-        return TreeProtocol.NEVER;
-    }
-
-    /** Whether the right version has to be activated again, because it failed or was replaced before the current attempt. */
-    private boolean isOutdated(Goal to, Installed last) {
-        return (to.admitted() || to.head().phase().isFinal())
-                && !last.token().equals(to.token())
-                && (last.outcome() == Installed.Outcome.FAILED || !isLinked(last));
-    }
-
-    private boolean isLinked(Installed last) {
-        return staging.inspection(last.content()).filter(Inspection::isCurrent).isPresent();
-    }
-
-    private boolean mayStart(long nowNanos, Goal to, boolean isRetry) {
-        Generation head = to.head();
-        int limit = head.progress().waves().limit();
-        boolean isDown = installed
-                .filter(last -> last.outcome() != Installed.Outcome.HEALTHY)
-                .isPresent();
-        if (to.admitted() || limit == 0 || isDown) {
-            if (!isRetry) {
-                permit.release();
-            }
-            return true;
-        }
-        // Failures stop only members that have something to lose, and never a rollback.
-        boolean isNew = installed.isEmpty()
-                && to.run()
-                        .flatMap(staging::inspection)
-                        .flatMap(Inspection::sent)
-                        .isEmpty();
-        int maxFailures = isNew || head.reverts()
-                ? Integer.MAX_VALUE
-                : head.intent().strategy().gate().maxFailures();
-        return permit.acquire(
-                nowNanos,
-                new Permits.Request(to.token() + (isNew ? "/new" : ""), self, Permits.Use.WAITING, limit, maxFailures));
-    }
-
-    private void start(Goal to, Content content, boolean isRetry) {
-        Inspection found = staging.inspection(content).orElseThrow();
-        Optional<Content> sent = installed.isPresent() ? installed.get().sent() : found.sent();
-        boolean adopts = installed.isEmpty() && found.isCurrent() && sent.equals(Optional.of(content));
-        // Derived from the previous run, so that it differs from all earlier ones, also across restarts.
-        String run = adopts
-                ? ""
-                : Sha256.hex(to.token()
-                        + content.version()
-                        + installed.map(Installed::run).orElse(""));
-        retries = isRetry ? retries + 1 : retries;
-        Installed next = new Installed(
-                content,
-                to.token(),
-                to.head().id(),
-                run,
-                Installed.Outcome.PENDING,
-                "",
-                List.of(),
-                to.head().lastStable().isEmpty() ? sent : Optional.empty());
-        save(next);
-        busy = true;
-        actions.activate(next, to.head().intent());
-    }
-
-    /** The versions that must not be pruned. */
+    /** The versions that must not be pruned, besides those of {@link Ledger#retained}. */
     public List<Content> pinned() {
-        Stream<Content> own = ledger.live().stream()
-                .flatMap(head -> Stream.of(
-                        installed.map(Installed::content),
-                        installed
-                                .flatMap(Installed::sent)
-                                .filter(sent -> head.lastStable().isEmpty())))
-                .flatMap(Optional::stream);
-        return Stream.concat(ledger.retained().stream(), own).distinct().toList();
+        Stream<Content> own = switcher
+                .installed()
+                .filter(last -> ledger().live().isPresent())
+                .stream()
+                .flatMap(last -> Stream.concat(Stream.of(last.content()), last.sent().stream()));
+        return Stream.concat(own, Stream.ofNullable(goal).flatMap(Goal::needed))
+                .distinct()
+                .toList();
     }
 
     /** The versions that the member accepts from any holder. */
@@ -381,7 +295,7 @@ public final class Follower {
         return to == null
                 ? List.of()
                 : to.needed()
-                        .filter(content -> staging.lacks(to, content, installed))
+                        .filter(content -> staging.lacks(to, content, switcher.installed()))
                         .toList();
     }
 
@@ -403,7 +317,7 @@ public final class Follower {
             need = SupplyPlan.Need.RECEIVING;
         } else if (copy.inspection == null) {
             need = SupplyPlan.Need.UNDECIDED;
-        } else if (staging.lacks(to, content, installed) && copy.mayDownload(nowNanos)) {
+        } else if (staging.lacks(to, content, switcher.installed()) && copy.mayDownload(nowNanos)) {
             need = SupplyPlan.Need.LACKING;
         }
         return new SupplyPlan.Demand(need, copy.failedHolders());
@@ -411,9 +325,16 @@ public final class Follower {
 
     /** The member's state, as of the last {@link #reconcile}. */
     public Report report(long nowNanos) {
-        return new FollowerReport(nowNanos, ledger, installed, staging)
-                .of(goal, isTarget, busy || gate != null, permit.blocker())
-                .with(Report.Flag.CHECKED, programs.hook() || programs.healthCheck())
-                .with(Report.Flag.VERIFYING, staging.isVerifying());
+        FollowerReport reports = new FollowerReport(nowNanos, ledger(), switcher, staging);
+        Report report = goal == null
+                ? reports.idle(obstacle().filter(any -> isTarget))
+                : migrator.describe(reports.of(goal), goal.head());
+        return programs.describe(report)
+                .with(Report.Flag.DOWN, switcher.isDown())
+                .with(Report.Flag.SUSPECT, goal != null && switcher.isSuspect())
+                .with(
+                        Report.Flag.VERIFYING,
+                        staging.isVerifying()
+                                || (goal != null && switcher.isSuspect() && switcher.health.isVerifying()));
     }
 }

@@ -3,34 +3,27 @@ package dev.banyan.overlay.deploy.core;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Derives a member's {@link Report} from the state of its {@link Follower}. */
-record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installed, Staging staging) {
-    /**
-     * Returns the report.
-     *
-     * @param goal null if the member does not follow the head of the ledger
-     * @param blocker the failed member that keeps this one from catching up; may be empty
-     */
-    Report of(@Nullable Goal goal, boolean isTarget, boolean isActivating, String blocker) {
-        if (goal == null) {
-            return isTarget && ledger.live().isPresent()
-                    ? report(Report.State.FAILED, "runs a generation whose record is no longer valid; deploy again")
-                    : report(Report.State.BEHIND, "");
-        }
-        if (isActivating) {
+record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging staging) {
+    /** The report of a member that does not follow the head of the ledger. */
+    Report idle(Optional<String> obstacle) {
+        return obstacle.map(cause -> report(Report.State.FAILED, cause))
+                .orElseGet(() -> report(Report.State.BEHIND, ""));
+    }
+
+    Report of(Goal goal) {
+        if (switcher.isActivating() && !switcher.isSuperseded(goal)) {
             return report(Report.State.ACTIVATING, "");
         }
+        Optional<Installed> installed = switcher.installed();
+        String blocker = switcher.permit.blocker();
         Content target = goal.target().orElse(null);
         if (target == null) {
-            return installed
-                    .map(last -> last.outcome() == Installed.Outcome.FAILED
-                            ? failed(last)
-                            : report(Report.State.CURRENT, ""))
-                    .orElseGet(() -> report(Report.State.UNCHANGED, ""));
+            return installed.map(this::stranded).orElseGet(() -> report(Report.State.UNCHANGED, ""));
         }
-        Installed last = installed
+        Installed last = switcher.refused()
+                .or(() -> installed)
                 .filter(known -> known.content().equals(target) && known.token().equals(goal.token()))
                 .orElse(null);
         if (last != null && last.outcome() == Installed.Outcome.FAILED) {
@@ -42,7 +35,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
             return report(last == null ? Report.State.FETCHING : Report.State.ACTIVATING, "");
         }
         if (last != null && last.outcome() == Installed.Outcome.HEALTHY) {
-            return running(found);
+            return running(goal, found);
         }
         if (found.presence() == Inspection.Presence.BLOCKED) {
             return report(Report.State.FAILED, found.detail());
@@ -56,14 +49,29 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
         return downloading(copy);
     }
 
-    private Report running(Inspection found) {
+    private Report stranded(Installed last) {
+        if (last.outcome() == Installed.Outcome.FAILED) {
+            return failed(last).with(Report.Flag.STRANDED, true);
+        }
+        // A member with a version from another environment has not taken part.
+        boolean tookPart = ledger.find(last.generation()).isPresent();
+        return report(
+                        Report.State.UNCHANGED,
+                        tookPart ? "it keeps this version, because no earlier one was deployed to it" : "")
+                .with(Report.Flag.STRANDED, tookPart);
+    }
+
+    private Report running(Goal goal, Inspection found) {
+        Follower.Result outage = switcher.health.outage().orElse(null);
+        if (outage != null) {
+            return report(Report.State.FAILED, outage.failure(), outage.output())
+                    .with(Report.Flag.UNHEALTHY, true);
+        }
         if (found.presence() != Inspection.Presence.INTACT) {
             return report(
                     Report.State.DRIFTED, found.detail().isEmpty() ? "the version has been deleted" : found.detail());
         }
-        boolean isSent = ledger.head()
-                .filter(head -> head.phase().isFinal() && head.lastStable().isEmpty())
-                .isPresent();
+        boolean isSent = !goal.isRollout() && goal.stable().isEmpty();
         return found.isCurrent()
                 ? report(isSent ? Report.State.UNCHANGED : Report.State.CURRENT, "")
                 : report(Report.State.DRIFTED, "a link or a shared directory has been changed or deleted");
@@ -98,7 +106,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Optional<Installed> installe
         return new Report(
                 state,
                 token,
-                installed.map(last -> last.content().version()).orElse(""),
+                switcher.installed().map(last -> last.content().version()).orElse(""),
                 detail,
                 output,
                 new TreeSet<>());

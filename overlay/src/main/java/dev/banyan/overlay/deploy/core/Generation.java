@@ -48,6 +48,11 @@ public record Generation(Intent intent, Progress progress) {
         return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;
     }
 
+    /** The selector of the members that an abort or a rollback applies to; empty for any other generation. */
+    public Optional<String> revertedScope() {
+        return Optional.of(intent.scope()).filter(scope -> reverts());
+    }
+
     /** Whether the member is in the open wave. */
     public boolean admits(String member) {
         return progress.waves().forEveryone() || progress.waves().open().include(id(), member);
@@ -57,11 +62,18 @@ public record Generation(Intent intent, Progress progress) {
         return new Generation(intent, next);
     }
 
+    /** Combines two states of one generation. */
+    Generation merge(Generation other) {
+        return new Generation(
+                intent.details().isPresent() ? intent : other.intent,
+                Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
+    }
+
     /** Whether the driver that started with the other state of a generation is to continue with this one. */
     public boolean isDrivenAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())
-                && phase().isDriven()
+                && phase().isWatched()
                 && progress.turn().epoch() == turn.epoch()
                 && progress.turn().driver().equals(turn.driver());
     }

@@ -1,41 +1,94 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The versions that one target should have and run.
  *
- * @param target the version that the member's state refers to; empty after an aborted first deployment that leaves nothing to return to
+ * @param stable the member's own stable version; empty if none was deployed to it
+ * @param target the version that the member's state refers to; empty if an abort or a rollback leaves nothing to return to
  * @param run the version to run now: the target, or another one until the member's wave
  * @param admitted whether a wave tells the member to activate the target
- *
+ * @param isRollout whether the target is still being rolled out
+ * @param reverts whether a switch to {@code run} undoes a deployment
  */
-record Goal(Generation head, Optional<Content> target, Optional<Content> run, boolean admitted, String token) {
-    /** @param matchesStable whether the selector of the stable version matches the member too */
-    static Goal of(Ledger ledger, Generation head, String self, Optional<Installed> installed, boolean matchesStable) {
+record Goal(
+        Generation head,
+        Optional<Content> stable,
+        Optional<Content> target,
+        Optional<Content> run,
+        boolean admitted,
+        boolean isRollout,
+        boolean reverts,
+        String token) {
 
-        if (head.phase().isFinal()) {
-            Optional<Content> target = head.lastStable().or(() -> installed.flatMap(Installed::sent));
-            return new Goal(head, target, target, false, head.token());
+    /** The goal of a member; empty if the deployment does not apply to it. */
+    static Optional<Goal> of(Ledger ledger, String self, Optional<Installed> installed, Predicate<String> matches) {
+        Generation head = ledger.live().orElse(null);
+        if (head == null) {
+            return Optional.empty();
+        }
+        Optional<Content> stable = ledger.stable().of(matches);
+        Optional<Content> fallback = stable.or(() -> installed.flatMap(Installed::sent));
+        boolean isSelected = matches.test(head.selector());
+        boolean isUndoing = installed
+                .filter(last -> isUndoing(ledger, last, fallback, matches))
+                .isPresent();
+        if (!isSelected && !isUndoing) {
+            return Optional.empty();
+        }
+        if (head.phase().isFinal() || !isSelected) {
+            return Optional.of(new Goal(
+                    head, stable, fallback, fallback, false, false, head.reverts() || !isSelected, head.token()));
         }
         Optional<Content> desired = Optional.of(head.intent().desired());
         boolean admitted = head.admits(self);
         Optional<Content> run = admitted
                 ? desired
                 : installed
-                        .filter(last -> stays(ledger, head, last))
+                        .filter(last -> last.is(desired.get(), Installed.Outcome.HEALTHY)
+                                || (!isUndoing && stays(ledger, head, last)))
                         .map(Installed::content)
-                        .or(() -> head.lastStable().filter(stable -> matchesStable))
-                        .or(() -> installed.flatMap(Installed::sent));
-        return new Goal(head, desired, run, admitted, head.token());
+                        .or(() -> fallback.filter(
+                                any -> isUndoing || stable.isEmpty() || matches.test(head.lastStableSelector())));
+        return Optional.of(new Goal(head, stable, desired, run, admitted, true, isUndoing && !admitted, head.token()));
+    }
+
+    /** Whether the goal takes the member away from a version that this ledger has given it and has withdrawn since. */
+    boolean undoes(Ledger ledger, Installed last, Predicate<String> matches) {
+        return ledger.find(last.generation()).isPresent() && isUndoing(ledger, last, run, matches);
+    }
+
+    /** Whether an abort or a rollback applies to the member's version, whatever the current selector is. */
+    private static boolean isUndoing(
+            Ledger ledger, Installed last, Optional<Content> fallback, Predicate<String> matches) {
+        Generation head = ledger.head().orElseThrow();
+        if (last.rollback() && fallback.equals(Optional.of(last.content()))) {
+            return last.outcome() != Installed.Outcome.HEALTHY
+                    || (head.reverts() && last.generation().equals(head.id()));
+        }
+        Optional<Generation> own = ledger.find(last.generation());
+        long number = own.map(one -> one.intent().number()).orElse(0L);
+        boolean isUnstable = own.filter(one -> one.phase() != Progress.Phase.COMPLETE
+                        && one.intent().desired().equals(last.content()))
+                .isPresent();
+        return (head.reverts() || fallback.isPresent())
+                && fallback.filter(content -> last.is(content, Installed.Outcome.HEALTHY))
+                        .isEmpty()
+                && ledger.generations().stream()
+                        .filter(one -> one.reverts()
+                                && (one.intent().number() > number
+                                        || one.equals(head)
+                                        || one.id().equals(last.generation())))
+                        .anyMatch(one -> isUnstable
+                                || (one.intent().kind() == Intent.Kind.ROLLBACK
+                                        && matches.test(one.intent().scope())));
     }
 
     /** A member that an unfinished rollout has switched is not switched back just to wait for its next wave. */
     private static boolean stays(Ledger ledger, Generation head, Installed last) {
-        if (last.is(head.intent().desired(), Installed.Outcome.HEALTHY)) {
-            return true;
-        }
         return ledger.find(last.generation())
                 .filter(own -> !own.phase().isFinal() && own.intent().desired().equals(last.content()))
                 .filter(own -> own.id().equals(head.id()) || last.outcome() != Installed.Outcome.FAILED)
@@ -44,14 +97,13 @@ record Goal(Generation head, Optional<Content> target, Optional<Content> run, bo
 
     /** Whether a modified copy of the target is replaced. An abort must be fast, and a rollback gives up soon, because an intact copy may no longer exist. */
     boolean replaces(Copy modified) {
-        return head.progress().repairs()
-                || !head.reverts()
-                || (head.intent().kind() == Intent.Kind.ROLLBACK && modified.isExpected());
+        return head.progress().repairs() || isRollout || !reverts || (verifies() && modified.isExpected());
     }
 
-    /** Whether a stored copy of the target is read before it is used. An abort must be fast. */
+    /** Whether a stored copy of the target is read before it is used. An abort and an immediate rollback must be fast. */
     boolean verifies() {
-        return head.progress().repairs() || head.phase() != Progress.Phase.ABORTED;
+        return head.progress().repairs()
+                || (head.phase() != Progress.Phase.ABORTED && !head.intent().isImmediate());
     }
 
     Stream<Content> needed() {

@@ -10,18 +10,30 @@ final class HealthGate {
 
     private final long minHealthyNanos;
     private final long deadlineNanos;
+    private final int threshold;
     private OptionalLong passingSinceNanos = OptionalLong.empty();
 
-    HealthGate(long nowNanos, Strategy.Gate gate) {
-        minHealthyNanos = gate.minHealthy().toNanos();
-        deadlineNanos = nowNanos + gate.healthTimeout().toNanos();
+    /** Consecutive before the deadline, and cumulative after it, so that a service that flaps cannot keep the gate open. */
+    private int failures;
+
+    HealthGate(long nowNanos, Intent intent, int threshold) {
+        Strategy.Gate gate = intent.strategy().gate();
+        this.minHealthyNanos = intent.isImmediate() ? 0 : gate.minHealthy().toNanos();
+        this.deadlineNanos = nowNanos + gate.healthTimeout().toNanos();
+        this.threshold = threshold;
     }
 
     /** Takes the result of a run. A failure before the deadline only restarts the period, because a service needs time to start. */
     Installed.Outcome checked(long nowNanos, boolean passed) {
         if (!passed) {
             passingSinceNanos = OptionalLong.empty();
-            return nowNanos >= deadlineNanos ? Installed.Outcome.FAILED : Installed.Outcome.PENDING;
+            failures++;
+            return nowNanos >= deadlineNanos && failures >= threshold
+                    ? Installed.Outcome.FAILED
+                    : Installed.Outcome.PENDING;
+        }
+        if (nowNanos < deadlineNanos) {
+            failures = 0;
         }
         if (passingSinceNanos.isEmpty()) {
             passingSinceNanos = OptionalLong.of(nowNanos);

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,8 @@ import java.util.Optional;
  * @param run identifies the run of the hook; empty if none is needed, because a sent version was adopted
  * @param detail the cause of a failure
  * @param sent the version that the member ran before its first deployment
+ * @param previous the ID of the version that this one replaces; empty if there is none
+ * @param rollback whether the activation undoes a deployment
  */
 public record Installed(
         Content content,
@@ -20,7 +23,9 @@ public record Installed(
         Outcome outcome,
         String detail,
         List<String> output,
-        Optional<Content> sent) {
+        Optional<Content> sent,
+        String previous,
+        boolean rollback) {
     /** The outcomes. The names are part of the stored format. */
     public enum Outcome {
         PENDING,
@@ -31,6 +36,13 @@ public record Installed(
     public Installed {
 
         output = List.copyOf(output);
+        // Absent in the files of earlier releases.
+        previous = Objects.requireNonNullElse(previous, "");
+    }
+
+    /** Stands for a version that runs without a deployment. */
+    static Installed ofSent(Content content) {
+        return new Installed(content, "", "", "", Outcome.HEALTHY, "", List.of(), Optional.of(content), "", false);
     }
 
     boolean is(Content other, Outcome expected) {
@@ -38,10 +50,17 @@ public record Installed(
     }
 
     Installed ended(Outcome result, String cause, List<String> lines) {
-        return new Installed(content, token, generation, run, result, cause, lines, sent);
+        return new Installed(content, token, generation, run, result, cause, lines, sent, previous, rollback);
     }
 
     Installed confirmed(Goal goal) {
-        return new Installed(content, goal.token(), goal.head().id(), run, outcome, detail, output, sent);
+        return new Installed(
+                content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);
+    }
+
+    /** A running version that is being drained. If the switch does not follow, it passes the health gate again, without a run of the hook. */
+    Installed drained(Optional<Content> earlier) {
+        return new Installed(
+                content, token, generation, "", Outcome.PENDING, "", List.of(), earlier, content.version(), false);
     }
 }

@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param id unique, also among concurrent intents
  * @param createdMillis the author's wall clock, for display only
  * @param selector conditions on the labels of the targets; empty for all members
- * @param stable the version to which an abort or a rollback of this generation returns
+ * @param stable the main version to which an abort or a rollback of this generation returns; {@link Ledger#stable} has that of each member
  * @param stableSelector the selector of that version; the same as {@code selector} if there is none
+ * @param details empty if an earlier release has executed the command
  */
 public record Intent(
         long number,
@@ -23,7 +24,8 @@ public record Intent(
         Content desired,
         Optional<Content> stable,
         String stableSelector,
-        Strategy strategy) {
+        Strategy strategy,
+        Optional<Details> details) {
     /** The highest generation number. */
     public static final int NUMBER_MAX = 1 << 30;
 
@@ -35,6 +37,52 @@ public record Intent(
         REMOVE,
         /** Members stop following the name and delete its versions. */
         PURGE
+    }
+
+    /**
+     * The parts of an intent that format 2 of the record has added.
+     *
+     * @param stable the stable versions before a deployment, or after a rollback
+     * @param fingerprint of the desired version, as in {@link Assignment}
+     * @param scope the selector of the members that a rollback applies to; otherwise that of the intent
+     * @param immediate whether a rollback switches all members at once
+     */
+    public record Details(
+            StableVersions stable, String fingerprint, String scope, boolean immediate, Sharing sharing) {}
+
+    public Intent with(Strategy next, Details added) {
+        return new Intent(
+                number,
+                id,
+                kind,
+                author,
+                createdMillis,
+                message,
+                selector,
+                desired,
+                stable,
+                stableSelector,
+                next,
+                Optional.of(added));
+    }
+
+    /** The selector of the members whose version the command changes. */
+    public String scope() {
+        return details.map(Details::scope).orElse(selector);
+    }
+
+    /** Whether this is a rollback that neither waits for batches nor drains members. */
+    public boolean isImmediate() {
+        return details.filter(Details::immediate).isPresent();
+    }
+
+    public Sharing sharing() {
+        return details.map(Details::sharing).orElseGet(() -> Sharing.NONE.share(desired.shared()));
+    }
+
+    Assignment assignment() {
+        return Assignment.of(
+                selector, desired, details.map(Details::fingerprint).orElse(""));
     }
 
     /** Whether the intent ends the deployment. */

@@ -22,10 +22,7 @@ public record Ledger(List<Generation> generations) {
     public Ledger {
         Map<String, Generation> byId = new TreeMap<>();
         for (Generation one : generations) {
-            byId.merge(
-                    one.id(),
-                    one,
-                    (known, other) -> Progress.ORDER.compare(known.progress(), other.progress()) < 0 ? other : known);
+            byId.merge(one.id(), one, Generation::merge);
         }
         long highest = generations.stream()
                 .mapToLong(one -> one.intent().number())
@@ -64,16 +61,89 @@ public record Ledger(List<Generation> generations) {
         return merge(new Ledger(List.of(generation)));
     }
 
-    /** The versions that members retain: the desired and the stable one, and as many earlier stable ones as the rollout asks for. */
+    /** The stable versions now. */
+    public StableVersions stable() {
+        return head().map(this::stableAfter).orElse(StableVersions.NONE);
+    }
+
+    /** The stable versions while a generation is the head. */
+    StableVersions stableAfter(Generation generation) {
+        Intent intent = generation.intent();
+        if (intent.removes()) {
+            return StableVersions.NONE;
+        }
+        StableVersions base = intent.details().map(Intent.Details::stable).orElseGet(() -> inferred(intent));
+        return intent.kind() == Intent.Kind.DEPLOY && generation.phase() == Progress.Phase.COMPLETE
+                ? base.with(intent.assignment())
+                : base;
+    }
+
+    /** Reconstructs {@link Intent.Details#stable} from the history, for a command of an earlier release. */
+    private StableVersions inferred(Intent intent) {
+        boolean isRollback = intent.kind() == Intent.Kind.ROLLBACK;
+        StableVersions before = generations.stream()
+                .filter(one -> one.intent().number() == intent.number() - 1
+                        && (isRollback || one.lastStable().equals(intent.stable())))
+                .findFirst()
+                .map(this::stableAfter)
+                .orElseGet(() -> new StableVersions(
+                        intent.stable().map(stable -> Assignment.of(intent.stableSelector(), stable, "")).stream()
+                                .toList()));
+        if (!isRollback) {
+            return before;
+        }
+        // It has switched all its targets, even those that the version was not deployed to.
+        boolean isBackwards =
+                before.first(one -> one.content().equals(intent.desired())).isPresent();
+        return before.first(one -> isBackwards
+                        && !one.content().equals(intent.desired())
+                        && one.equals(before.assignments().get(0)))
+                .map(undone -> before.without(undone, intent.selector()))
+                .orElse(before)
+                .returnedTo(intent.assignment(), intent.selector());
+    }
+
+    /** Every assignment that the history shows to have been stable, the newest first. */
+    Stream<Assignment> everStable() {
+        return generations.stream()
+                .flatMap(one -> stableAfter(one).assignments().stream())
+                .distinct();
+    }
+
+    /** Whether the history names a version. */
+    public boolean mentions(String version) {
+        return Stream.concat(generations.stream().map(one -> one.intent().assignment()), everStable())
+                .anyMatch(one -> one.content().version().equals(version));
+    }
+
+    /** The paths that the next generation inherits. A rollout shares a path with its first wave, and unshares one only if it succeeds. */
+    Sharing sharing() {
+        Sharing sharing = Sharing.NONE;
+        for (Generation one : generations) {
+            Sharing own = one.intent().sharing();
+            if (one.phase() == Progress.Phase.COMPLETE) {
+                return own.share(sharing.shared());
+            }
+            sharing = sharing.share(one.progress().waves().count() > 0 ? own.shared() : List.of());
+        }
+        return sharing.share(
+                head().flatMap(Generation::lastStable).map(Content::shared).orElse(List.of()));
+    }
+
+    /** The versions that members retain: the desired one and, for each selector, the stable one and as many earlier ones as the rollout asks for. */
     public List<Content> retained() {
         return live().stream()
-                .flatMap(head -> Stream.of(
-                        Stream.of(head.intent().desired()),
-                        head.intent().stable().stream(),
-                        generations.stream()
-                                .flatMap(one -> one.lastStable().stream())
-                                .distinct()
-                                .limit(1L + head.intent().strategy().keepVersions())))
+                .flatMap(head -> {
+                    int count = 1 + head.intent().strategy().keepVersions();
+                    return Stream.of(
+                            Stream.of(head.intent().desired()),
+                            head.intent().stable().stream(),
+                            stable().newest(Math.max(2, count)),
+                            generations.stream()
+                                    .flatMap(one -> one.lastStable().stream())
+                                    .distinct()
+                                    .limit(count));
+                })
                 .flatMap(versions -> versions)
                 .distinct()
                 .toList();

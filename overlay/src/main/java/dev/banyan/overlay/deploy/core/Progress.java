@@ -11,13 +11,22 @@ import java.util.List;
  * @param failures of this attempt
  */
 public record Progress(
-        Turn turn, Phase phase, int attempt, boolean repairs, Waves waves, Targets targets, List<Failure> failures) {
+        Turn turn,
+        Phase phase,
+        int attempt,
+        boolean repairs,
+        Waves waves,
+        Targets targets,
+        List<Failure> failures,
+        Migration migration) {
     /** An abort beats any other progress, and a later epoch fences an earlier one. */
     static final Comparator<Progress> ORDER = Comparator.comparing(
                     (Progress progress) -> progress.phase == Phase.ABORTED)
             .thenComparingInt(progress -> progress.turn.epoch())
             .thenComparing(progress -> progress.turn.driver())
             .thenComparingLong(progress -> progress.turn.step())
+            // An earlier release rewrites a progress without the fields that it does not know.
+            .thenComparing(progress -> progress.migration.state() != Migration.State.UNSUPPORTED)
             .thenComparingInt(progress -> progress.targets.missed().size());
 
     /**
@@ -37,7 +46,7 @@ public record Progress(
         UNREACHABLE,
         /** The canaries are healthy, and the rollout waits for a promotion. */
         HELD,
-        /** An operator has paused the rollout. */
+        /** An operator has paused the rollout, or the outcome of its migration is unknown. */
         PAUSED,
         /** Too many members have failed, and they stay as they are. */
         FAILED,
@@ -49,6 +58,11 @@ public record Progress(
         /** Whether a driver is needed now. */
         public boolean isDriven() {
             return this == RUNNING || this == UNREACHABLE;
+        }
+
+        /** Whether failures of members stop the rollout now. */
+        public boolean isWatched() {
+            return isDriven() || this == HELD || this == PAUSED;
         }
 
         /** Whether no wave can follow. */
@@ -70,19 +84,34 @@ public record Progress(
                 repairs,
                 nextWaves,
                 nextTargets,
-                nextFailures);
+                nextFailures,
+                migration);
     }
 
     /** The update by which a node takes over. */
     Progress takenOver(String node, Phase next, Waves nextWaves, Targets nextTargets) {
         return new Progress(
-                new Turn(turn.epoch() + 1, node, 0), next, attempt, repairs, nextWaves, nextTargets, failures);
+                new Turn(turn.epoch() + 1, node, 0),
+                next,
+                attempt,
+                repairs,
+                nextWaves,
+                nextTargets,
+                failures,
+                migration);
     }
 
     /** Starts a new attempt. A finished rollout keeps its failures, which explain its outcome. */
     Progress retried() {
         return new Progress(
-                turn, phase, attempt + 1, phase.isFinal(), waves, targets, phase.isFinal() ? failures : List.of());
+                turn,
+                phase,
+                attempt + 1,
+                phase.isFinal(),
+                waves,
+                targets,
+                phase.isFinal() ? failures : List.of(),
+                migration);
     }
 
     /** Drops what only the current generation needs. */
@@ -94,11 +123,20 @@ public record Progress(
                 repairs,
                 waves.closed(),
                 Targets.NONE,
-                failures.stream().limit(1).toList());
+                failures.stream().limit(1).toList(),
+                migration);
     }
 
     /** Retains at most that many names of targets. */
     public Progress withTargetNames(int namesMax) {
-        return new Progress(turn, phase, attempt, repairs, waves, targets.truncated(namesMax), failures);
+        return with(targets.truncated(namesMax));
+    }
+
+    public Progress with(Migration next) {
+        return new Progress(turn, phase, attempt, repairs, waves, targets, failures, next);
+    }
+
+    public Progress with(Targets next) {
+        return new Progress(turn, phase, attempt, repairs, waves, next, failures, migration);
     }
 }

@@ -33,7 +33,7 @@ public record Report(State state, String token, String version, String detail, L
         /** The member was healthy, but its files or its link have been modified. */
         DRIFTED,
         FAILED,
-        /** A first deployment was aborted, and the member runs what it ran before. */
+        /** The member has no stable version to return to. It runs what it ran before or, if it is {@link Flag#STRANDED}, the withdrawn version. */
         UNCHANGED;
 
         /** Whether the member is a target. */
@@ -56,7 +56,25 @@ public record Report(State state, String token, String version, String detail, L
         /** The member is reading its files. */
         VERIFYING,
         /** The node is driving the rollout. */
-        DRIVES
+        DRIVES,
+        /** The node reads format 2 of the records. */
+        FORMAT_2,
+        /** The member has passed its health gate, and its health check has failed since. The state is {@code FAILED}. */
+        UNHEALTHY,
+        /** The member's service does not work, whichever version it runs, so a switch costs no capacity. */
+        DOWN,
+        /** The member's health is undecided: its check has not run yet, or has failed less often than the threshold. */
+        SUSPECT,
+        /** The member keeps a withdrawn version, because no other was deployed to it. */
+        STRANDED,
+        /** The member matches another environment too. */
+        OVERLAP,
+        /** The member has the hook for migrations. */
+        MIGRATES,
+        MIGRATING,
+        MIGRATED,
+        MIGRATION_FAILED,
+        MIGRATION_UNKNOWN
     }
 
     public Report {
@@ -81,9 +99,14 @@ public record Report(State state, String token, String version, String detail, L
         return new Report(state, token, version, detail, output, next);
     }
 
+    Report as(State other, String cause, List<String> lines) {
+        return new Report(other, token, version, cause, lines, flags);
+    }
+
     /** This report as a reader sees it that knows another token. */
     Report relativeTo(String expected) {
-        return !state.follows() || token.equals(expected)
+        // A member that is no target has a token if a rollback that it does not know yet could apply to it.
+        return (!state.follows() && token.isEmpty()) || token.equals(expected)
                 ? this
                 : new Report(State.BEHIND, token, version, "", List.of(), flags);
     }

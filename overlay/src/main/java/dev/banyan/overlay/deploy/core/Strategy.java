@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param manual whether the rollout waits for a promotion after the canaries
  * @param bySite whether each wave stays within one site
  * @param keepVersions previous versions that members retain besides the desired and the stable one
+ * @param bake how long the members are watched after the last wave
  */
 public record Strategy(
         int canary,
@@ -20,7 +21,21 @@ public record Strategy(
         boolean manual,
         boolean bySite,
         Gate gate,
-        int keepVersions) {
+        int keepVersions,
+        Duration bake) {
+    /** A strategy that ends with the last wave. */
+    public Strategy(
+            int canary,
+            int batch,
+            boolean percent,
+            Duration interval,
+            boolean manual,
+            boolean bySite,
+            Gate gate,
+            int keepVersions) {
+        this(canary, batch, percent, interval, manual, bySite, gate, keepVersions, Duration.ZERO);
+    }
+
     /**
      * The conditions under which a rollout continues.
      *
@@ -41,5 +56,9 @@ public record Strategy(
     /** The maximum size of a wave among that many targets; 0 for no limit. A percentage is rounded down, but not below one member. */
     public int waveSize(int targets) {
         return percent ? (int) Math.max(1, (long) targets * batch / 100) : batch;
+    }
+
+    public Strategy withBake(Duration time) {
+        return new Strategy(canary, batch, percent, interval, manual, bySite, gate, keepVersions, time);
     }
 }

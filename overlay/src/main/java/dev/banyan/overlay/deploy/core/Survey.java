@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * The members' reports on one deployment.
@@ -11,14 +13,19 @@ import java.util.TreeMap;
  * @param reports by member
  * @param silent members whose labels match the selector, but that did not respond
  * @param sites by member; a member without a site may be absent
+ * @param matches whether the labels of a member, the first argument, meet a selector
  */
-public record Survey(SortedMap<String, Report> reports, List<String> silent, Map<String, String> sites) {
+public record Survey(
+        SortedMap<String, Report> reports,
+        List<String> silent,
+        Map<String, String> sites,
+        BiPredicate<String, String> matches) {
     /** Marks the members whose reports refer to another generation or attempt as behind. */
     public Survey relativeTo(Generation head) {
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);
         relative.replaceAll((member, report) -> report.relativeTo(token));
-        return new Survey(relative, silent, sites);
+        return new Survey(relative, silent, sites, matches);
     }
 
     /** The reports of the targets. */
@@ -34,6 +41,25 @@ public record Survey(SortedMap<String, Report> reports, List<String> silent, Map
                 .filter(entry -> entry.getValue().state() == state)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Whether a member has responded with a flag. */
+    public boolean is(String member, Report.Flag flag) {
+        Report report = reports.get(member);
+        return report != null && report.is(flag);
+    }
+
+    /** The members that have responded with a flag, sorted. */
+    public List<String> with(Report.Flag flag) {
+        return reports.keySet().stream().filter(member -> is(member, flag)).toList();
+    }
+
+    /** Whether an assignment applies to a member within a scope. */
+    boolean concerns(Assignment assignment, String scope) {
+        return assignment.covers(scope)
+                || Stream.concat(targets().keySet().stream(), silent.stream())
+                        .anyMatch(member -> matches.test(member, scope)
+                                && assignment.appliesTo(selector -> matches.test(member, selector)));
     }
 
     String siteOf(String member) {

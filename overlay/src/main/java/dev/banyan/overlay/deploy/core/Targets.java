@@ -1,9 +1,13 @@
 package dev.banyan.overlay.deploy.core;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The members that a deployment is known to apply to, whether they respond or not.
@@ -13,8 +17,9 @@ import java.util.TreeMap;
  *
  * @param missed by name: 0 if the member responded most recently, 1 if it counts although it did not, and one more for each rollout since
  * @param unnamed members that count, but whose names did not fit into the record
+ * @param switched the named members that have passed their health gate in this rollout, so that any driver notices their silence
  */
-public record Targets(SortedMap<String, Integer> missed, int unnamed) {
+public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String> switched) {
     /** No targets. */
     public static final Targets NONE = new Targets(new TreeMap<>(), 0);
 
@@ -22,6 +27,18 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed) {
 
     public Targets {
         missed = Collections.unmodifiableSortedMap(new TreeMap<>(missed));
+        Set<String> named = new TreeSet<>(switched);
+        named.retainAll(missed.keySet());
+        switched = Collections.unmodifiableSet(named);
+    }
+
+    /** Targets of which none has switched. */
+    public Targets(SortedMap<String, Integer> missed, int unnamed) {
+        this(missed, unnamed, new TreeSet<>());
+    }
+
+    public Targets withSwitched(Collection<String> members) {
+        return new Targets(missed, unnamed, new TreeSet<>(members));
     }
 
     /** The number of members against which the reachable share is measured. */
@@ -42,7 +59,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed) {
                 next.remove(member);
             }
         });
-        return new Targets(next, Math.max(0, unnamed - added));
+        return new Targets(next, Math.max(0, unnamed - added), switched);
     }
 
     /** The targets that the generation after a completed one starts with. */
@@ -60,9 +77,10 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed) {
     public Targets truncated(int namesMax) {
         SortedMap<String, Integer> kept = new TreeMap<>();
         missed.entrySet().stream()
-                .sorted(Comparator.comparing(entry -> entry.getValue() == 0))
+                .sorted(Comparator.comparing((Map.Entry<String, Integer> entry) -> entry.getValue() == 0)
+                        .thenComparing(entry -> !switched.contains(entry.getKey())))
                 .limit(namesMax)
                 .forEach(entry -> kept.put(entry.getKey(), entry.getValue()));
-        return new Targets(kept, known() - new Targets(kept, 0).known());
+        return new Targets(kept, known() - new Targets(kept, 0).known(), switched);
     }
 }

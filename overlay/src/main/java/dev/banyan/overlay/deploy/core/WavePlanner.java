@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,20 +33,21 @@ public final class WavePlanner {
     /** The canaries. A member without a hook or health check would pass whatever the version does, so it comes last. */
     static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
         return ordered(waiting, strategy, survey).stream()
-                .sorted(Comparator.comparing(member ->
-                        !Objects.requireNonNull(survey.reports().get(member)).is(Report.Flag.CHECKED)))
+                .sorted(Comparator.comparing(member -> !survey.is(member, Report.Flag.CHECKED)))
                 .limit(Math.min(count, Tickets.SIZE_MAX))
                 .toList();
     }
 
-    /** Site by site, or else alternating between the sites, so that no wave takes down a whole site. */
+    /** Site by site, or else alternating between the sites, so that no wave takes down a whole site. Members that are down come first. */
     private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
         Map<String, Integer> counts = new TreeMap<>();
         Map<String, Integer> ranks = new TreeMap<>();
         members.forEach(member ->
                 ranks.put(member, strategy.bySite() ? 0 : counts.merge(survey.siteOf(member), 1, Integer::sum)));
         return members.stream()
-                .sorted(Comparator.comparing((String member) -> ranks.getOrDefault(member, 0))
+                .sorted(Comparator.comparing((String member) -> strategy.bySite() ? survey.siteOf(member) : "")
+                        .thenComparing(member -> !survey.is(member, Report.Flag.DOWN))
+                        .thenComparing(member -> ranks.getOrDefault(member, 0))
                         .thenComparing(survey::siteOf))
                 .toList();
     }

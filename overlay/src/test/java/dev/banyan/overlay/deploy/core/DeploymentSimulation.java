@@ -134,7 +134,7 @@ final class DeploymentSimulation {
                     member.matches ? member.follower.report(member.now()) : Report.of(Report.State.OTHER, ""));
             sites.put(member.name, member.site);
         }
-        return new Survey(reports, List.of(), sites);
+        return new Survey(reports, List.of(), sites, (member, selector) -> true);
     }
 
     void supply(SimulatedMember requester, Content content) {
@@ -213,7 +213,10 @@ final class DeploymentSimulation {
 
     boolean deploy(SimulatedMember node, String version, Strategy strategy, boolean supersede) {
         node.versions.add(version);
-        return command(node, (commands, stamp) -> commands.deploy(stamp, content(version), "", strategy, supersede));
+        return command(
+                node,
+                (commands, stamp) -> commands.deploy(
+                        stamp, Assignment.of("", content(version), ""), List.of(), strategy, supersede));
     }
 
     private Strategy anyStrategy() {
@@ -246,8 +249,8 @@ final class DeploymentSimulation {
                         (random.nextInt(4) == 0 ? "bad-" : "good-") + random.nextInt(6),
                         anyStrategy(),
                         random.nextBoolean());
-            case 6, 7 -> command(deployer, (commands, stamp) -> commands.rollback(stamp, Optional.empty()));
-            case 8, 9 -> command(deployer, (commands, stamp) -> commands.resume(false));
+            case 6, 7 -> command(deployer, (commands, stamp) -> commands.rollback(stamp, Rollback.Request.PREVIOUS));
+            case 8, 9 -> command(deployer, (commands, stamp) -> commands.resume(false, Migration.Decision.NONE));
             case 10 ->
                 command(deployer, (commands, stamp) -> random.nextBoolean() ? commands.pause() : commands.repair());
             case 11 ->
@@ -255,7 +258,7 @@ final class DeploymentSimulation {
                         deployer,
                         (commands, stamp) -> random.nextInt(3) == 0
                                 ? commands.remove(stamp, random.nextBoolean())
-                                : commands.resume(false));
+                                : commands.resume(false, Migration.Decision.NONE));
             case 12, 13, 14 -> any.crash();
             case 15, 16, 17 ->
                 members.stream().filter(member -> !member.up).findFirst().ifPresent(SimulatedMember::start);
@@ -292,11 +295,11 @@ final class DeploymentSimulation {
             }
             if (head.phase() == Progress.Phase.FAILED
                     || survey(operator).targets().isEmpty()) {
-                if (!command(operator, (commands, stamp) -> commands.rollback(stamp, Optional.empty()))) {
+                if (!command(operator, (commands, stamp) -> commands.rollback(stamp, Rollback.Request.PREVIOUS))) {
                     command(operator, (commands, stamp) -> commands.remove(stamp, false));
                 }
             } else {
-                command(operator, (commands, stamp) -> commands.resume(true));
+                command(operator, (commands, stamp) -> commands.resume(true, Migration.Decision.NONE));
             }
         }
         run(Duration.ofMinutes(3));

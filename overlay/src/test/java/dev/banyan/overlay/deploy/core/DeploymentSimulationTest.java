@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.Cases;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,7 +90,7 @@ class DeploymentSimulationTest {
             world.members.get(0).crash();
             world.connect();
             world.run(Duration.ofSeconds(seed % 20));
-            world.command(successor, (commands, stamp) -> commands.resume(false));
+            world.command(successor, (commands, stamp) -> commands.resume(false, Migration.Decision.NONE));
             world.run(Duration.ofMinutes(3));
             assertThat(head(successor).phase()).isEqualTo(Progress.Phase.COMPLETE);
             assertThat(world.members.subList(1, 10))
@@ -126,7 +125,7 @@ class DeploymentSimulationTest {
         world.run(Duration.ofMinutes(10));
         assertThat(head(cutOff).phase()).isEqualTo(Progress.Phase.UNREACHABLE);
         assertThat(world.deploy(cutOff, "good-fourth", strategy(0, 0), true)).isFalse();
-        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Optional.empty()));
+        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Rollback.Request.PREVIOUS));
         world.heal();
         world.assertConverged();
         assertThat(cutOff.hookRuns).containsExactly("good-old", "good-second", "good-old");
@@ -196,7 +195,7 @@ class DeploymentSimulationTest {
         world.members.forEach(member -> member.versions.remove("good-old"));
         world.members.forEach(member -> member.modified.add("good-old"));
 
-        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Optional.empty()));
+        world.command(world.members.get(0), (commands, stamp) -> commands.rollback(stamp, Rollback.Request.PREVIOUS));
         world.run(Duration.ofSeconds(25));
 
         assertThat(world.members.subList(1, 4)).allMatch(member -> member.current.equals("good-old"));
@@ -265,7 +264,7 @@ class DeploymentSimulationTest {
         world.run(Duration.ofMinutes(1));
         dropAndRestart(world, "n01");
 
-        world.command(operator, (commands, stamp) -> commands.resume(false));
+        world.command(operator, (commands, stamp) -> commands.resume(false, Migration.Decision.NONE));
         world.run(Duration.ofMinutes(1));
 
         assertThat(head(operator).phase()).isEqualTo(Progress.Phase.ABORTED);

@@ -16,9 +16,17 @@ class LedgerTest {
 
     private static Generation generation(long number, String id, Intent.Kind kind, Progress.Phase phase, int epoch) {
         return new Generation(
-                new Intent(number, id, kind, "ci", 0, "", "", CONTENT, Optional.empty(), "", STRATEGY),
+                new Intent(
+                        number, id, kind, "ci", 0, "", "", CONTENT, Optional.empty(), "", STRATEGY, Optional.empty()),
                 new Progress(
-                        new Progress.Turn(epoch, "ci", 0), phase, 0, false, Waves.none(0), Targets.NONE, List.of()));
+                        new Progress.Turn(epoch, "ci", 0),
+                        phase,
+                        0,
+                        false,
+                        Waves.none(0),
+                        Targets.NONE,
+                        List.of(),
+                        Migration.UNSUPPORTED));
     }
 
     private static void assertWins(Generation winner, Generation loser) {
@@ -78,7 +86,8 @@ class LedgerTest {
                     DeploymentSimulation.content(versions.get(index)),
                     ledger.head().flatMap(Generation::lastStable),
                     "",
-                    STRATEGY);
+                    STRATEGY,
+                    Optional.empty());
             ledger = ledger.with(new Generation(
                     intent,
                     generation(

@@ -3,6 +3,7 @@ package dev.banyan.overlay.deploy.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +64,17 @@ final class SimulatedMember implements Follower.Actions {
         isRoot = false;
         wakeNanos = Long.MAX_VALUE;
         permits = new Permits(now());
-        follower =
-                new Follower(now(), name, new Follower.Programs(true, world.hasHealthChecks), installed, lineage, this);
+        follower = new Follower(
+                now(),
+                name,
+                new Follower.Programs(
+                        world.hasHealthChecks
+                                ? Set.of(Follower.Program.HOOK, Follower.Program.HEALTH_CHECK)
+                                : Set.of(Follower.Program.HOOK),
+                        Duration.ofSeconds(10),
+                        3),
+                new Follower.Stored(installed, lineage, "", List.of()),
+                this);
         merge();
     }
 
@@ -92,7 +102,7 @@ final class SimulatedMember implements Follower.Actions {
 
     void reconcile() {
         long wake = follower.reconcile(now());
-        lineage = follower.lineage();
+        lineage = follower.stored().lineage();
         if (wake != TreeProtocol.NEVER && wake - clockOffsetNanos < wakeNanos) {
             long at = wake - clockOffsetNanos;
             assertThat(at).as("the next wake-up of %s", name).isGreaterThan(world.nowNanos);
@@ -112,9 +122,10 @@ final class SimulatedMember implements Follower.Actions {
         ledger = records.values().stream().reduce(Ledger.EMPTY, Ledger::merge);
         world.ledgerChanged(this);
         follower.update(
-                ledger,
-                records.values().stream().flatMap(own -> own.head().stream()).toList(),
-                selector -> matches);
+                new Environments(new TreeMap<>(Map.of("", ledger)), selector -> matches),
+                environment -> records.values().stream()
+                        .flatMap(own -> own.head().stream())
+                        .toList());
         reconcile();
     }
 
@@ -209,10 +220,20 @@ final class SimulatedMember implements Follower.Actions {
     }
 
     @Override
-    public void check(Installed next, Intent intent) {
+    public void run(Follower.Program hook, Installed next, Intent intent) {}
+
+    @Override
+    public void cancel() {}
+
+    @Override
+    public void migrate(Intent intent, String previous) {}
+
+    @Override
+    public void check(long number, Installed next, Intent intent) {
         later(
                 100,
-                () -> follower.checked(now(), result(world.passes(next.content().version()))));
+                () -> follower.checked(
+                        now(), number, result(world.passes(next.content().version()))));
     }
 
     private static Follower.Result result(boolean passed) {

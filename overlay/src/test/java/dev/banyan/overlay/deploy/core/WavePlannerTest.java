@@ -31,7 +31,8 @@ class WavePlannerTest {
                 new Survey(
                         reports,
                         List.of(),
-                        Stream.of(names).collect(Collectors.toMap(name -> name, name -> name.substring(0, 2)))));
+                        Stream.of(names).collect(Collectors.toMap(name -> name, name -> name.substring(0, 2))),
+                        (member, selector) -> true));
     }
 
     @Test

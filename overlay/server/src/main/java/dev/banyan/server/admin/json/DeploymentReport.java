@@ -4,11 +4,13 @@ import dev.banyan.overlay.DeploymentStatus;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The state of a deployment; see {@link DeploymentStatus}.
  *
  * @param counts the number of members in each state, in the order of the states
+ * @param environment empty for the default environment
  */
 public record DeploymentReport(
         String name,
@@ -22,7 +24,13 @@ public record DeploymentReport(
         Map<DeploymentStatus.MemberState, Integer> counts,
         List<DeploymentStatus.Member> members,
         List<DeploymentStatus.Failure> failures,
-        List<String> notes) {
+        List<String> notes,
+        String environment) {
+    public DeploymentReport {
+        // Absent in the responses of earlier releases.
+        environment = Objects.requireNonNullElse(environment, "");
+    }
+
     public static DeploymentReport of(DeploymentStatus status) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
@@ -40,7 +48,8 @@ public record DeploymentReport(
                 counts,
                 status.members(),
                 status.failures(),
-                status.notes());
+                status.notes(),
+                status.environment());
     }
 
     /** The number of members in a state. */

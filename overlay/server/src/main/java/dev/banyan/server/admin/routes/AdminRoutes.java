@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segments;
 
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.overlay.status.NodeStatus;
@@ -213,26 +214,33 @@ final class AdminRoutes extends AllDirectives {
         return concat(
                 path(
                         segment("v1").slash("deployments"),
-                        () -> get(() -> withoutParameters(() -> report(deployments.list())))),
+                        () -> get(() -> inEnvironment(view -> report(deployments.list(view))))),
                 path(
                         segment("v1").slash("deployments").slash(segment()),
                         name -> get(() -> parameters(
-                                List.of(DeploymentRoutes.GENERATION),
+                                List.of(DeploymentRoutes.GENERATION, DeploymentRoutes.ENVIRONMENT),
                                 values -> report(deployments.status(name, values))))),
                 path(
                         segment("v1").slash("deployments").slash(segment()).slash("history"),
-                        name -> get(() -> withoutParameters(() -> deployments.history(name)))));
+                        name -> get(() -> inEnvironment(view -> deployments.history(view, name)))),
+                path(
+                        segment("v1").slash("deployments").slash(segment()).slash("environments"),
+                        name -> get(() -> withoutParameters(() -> deployments.environments(name)))));
     }
 
     private Route deploymentCommands() {
         return concat(
                 path(
                         segment("v1").slash("deploy"),
-                        () -> post(() -> withoutParameters(() -> body(deployments::deploy)))),
+                        () -> post(() -> inEnvironment(view -> body(bytes -> deployments.deploy(view, bytes))))),
                 path(
                         segment("v1").slash("deployments").slash(segment()).slash(segment()),
-                        (name, verb) -> post(
-                                () -> withoutParameters(() -> body(bytes -> deployments.command(name, verb, bytes))))));
+                        (name, verb) -> post(() ->
+                                inEnvironment(view -> body(bytes -> deployments.command(view, name, verb, bytes))))));
+    }
+
+    private Route inEnvironment(Function<Deployments, Route> route) {
+        return parameters(List.of(DeploymentRoutes.ENVIRONMENT), values -> route.apply(deployments.view(values)));
     }
 
     private Route stateAndQueries() {

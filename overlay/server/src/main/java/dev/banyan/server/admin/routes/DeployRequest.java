@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The body of {@code POST /v1/deploy}. */
 record DeployRequest(Path file, String name, DeployOptions options, boolean dryRun) {
     private static final String FORM =
             "; send {\"file\": \"/absolute/path\", \"name\": \"shop\"}; the manual's admin API reference lists the optional fields";
 
-    private static final Set<String> FIELDS = Set.of(
-            "file",
-            "name",
+    private static final Set<String> OPTIONS = Set.of(
             "where",
             "canary",
             "batch",
@@ -30,24 +30,50 @@ record DeployRequest(Path file, String name, DeployOptions options, boolean dryR
             "supersede",
             "shared",
             "message",
-            "exclude",
-            "include",
-            "owners",
+            "unshared",
+            "bakeMillis",
             "keepVersions",
             "dryRun");
 
+    private static final String PROMOTION_FORM =
+            "; send {\"from\": \"test\"}; the manual's admin API reference lists the optional fields";
+
+    /** The body of a promotion. */
+    record Promotion(String from, Optional<String> version, DeployOptions options, boolean dryRun) {}
+
     /** Parses a body, or throws {@link BadRequestException}. */
     static DeployRequest of(byte[] body) {
-        JsonNode object = RequestBody.object(body, FIELDS, FORM);
+        JsonNode object = object(body, FORM, "file", "name", "exclude", "include", "owners");
+        return new DeployRequest(
+                RequestBody.path(RequestBody.text(object, "file", FORM)),
+                RequestBody.text(object, "name", FORM),
+                validOptions(object),
+                RequestBody.flag(object, "dryRun", FORM));
+    }
+
+    /** Parses a body, or throws {@link BadRequestException}. */
+    static Promotion promotion(byte[] body) {
+        JsonNode object = object(body, PROMOTION_FORM, "from", "version");
+        return new Promotion(
+                RequestBody.text(object, "from", PROMOTION_FORM),
+                Optional.of("version")
+                        .filter(object::has)
+                        .map(field -> RequestBody.text(object, field, PROMOTION_FORM)),
+                validOptions(object),
+                RequestBody.flag(object, "dryRun", PROMOTION_FORM));
+    }
+
+    private static JsonNode object(byte[] body, String form, String... ownFields) {
+        return RequestBody.object(
+                body, Stream.concat(OPTIONS.stream(), Stream.of(ownFields)).collect(Collectors.toSet()), form);
+    }
+
+    private static DeployOptions validOptions(JsonNode object) {
         if (object.has("batch") && object.has("batchPercent")) {
             throw new BadRequestException("the body has both 'batch' and 'batchPercent'; send one of them");
         }
         try {
-            return new DeployRequest(
-                    RequestBody.path(RequestBody.text(object, "file", FORM)),
-                    RequestBody.text(object, "name", FORM),
-                    options(object),
-                    RequestBody.flag(object, "dryRun", FORM));
+            return options(object);
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
@@ -60,6 +86,7 @@ record DeployRequest(Path file, String name, DeployOptions options, boolean dryR
                 .withRollbackOnFailure(!RequestBody.flag(object, "pauseOnFailure", FORM))
                 .withSupersede(RequestBody.flag(object, "supersede", FORM))
                 .withShared(RequestBody.texts(object, "shared", FORM))
+                .withUnshared(RequestBody.texts(object, "unshared", FORM))
                 .withMessage(object.has("message") ? RequestBody.text(object, "message", FORM) : "")
                 .withDirectory(RequestBody.directory(object, FORM));
         options = RequestBody.selector(object, FORM).map(options::withSelector).orElse(options);
@@ -77,6 +104,10 @@ record DeployRequest(Path file, String name, DeployOptions options, boolean dryR
         options = number(object, "minHealthyMillis")
                 .map(Duration::ofMillis)
                 .map(options::withMinHealthy)
+                .orElse(options);
+        options = number(object, "bakeMillis")
+                .map(Duration::ofMillis)
+                .map(options::withBake)
                 .orElse(options);
         return number(object, "healthTimeoutMillis")
                 .map(Duration::ofMillis)

@@ -1,15 +1,13 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.cli.options.TargetOptions;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,54 +28,40 @@ import picocli.CommandLine.Spec;
         footer = {
             "banyan deploy ./dist --name shop --where role=web --canary 1 --batch 25%%",
             "banyan deploy ./dist --name shop --shared logs,uploads --message 'Fix login'",
+            "banyan deploy ./dist --name shop --environment test --where stage=test",
             "# Show the waves, without changing anything",
             "banyan deploy app.jar --batch 2 --dry-run"
         })
 public final class DeployCommand implements Runnable {
     private final Console console;
 
-    @Parameters(paramLabel = "FILE", description = "The directory or file.")
-    private Path file = Path.of("");
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..1",
+            description = "The directory or file (default: the path in the project file).")
+    private @Nullable Path file;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "The name of the deployment, under which members store it (default: that of FILE).")
+            description =
+                    "The name of the deployment, under which members store it (default: the name in the project file, or that of FILE).")
     private @Nullable String name;
 
     @Option(
-            names = "--where",
-            paramLabel = "SELECTOR",
-            description =
-                    "Target the members whose labels meet all of these conditions, now or later, such as stage=test,role!=db (default: all members).")
-    private List<String> where = List.of();
+            names = "--environment",
+            paramLabel = "ENV",
+            description = "The environment, such as test or live. Each has its own members, history and rollout.")
+    private @Nullable String environment;
 
     @Mixin
-    private final RolloutArguments rollout = new RolloutArguments();
-
-    @Option(
-            names = "--shared",
-            paramLabel = "PATH",
-            split = ",",
-            description = "Keep these comma-separated paths in NAME.shared, and link them into each version.")
-    private List<String> shared = List.of();
-
-    @Option(names = "--supersede", description = "Replace a rollout of this name that is in progress or paused.")
-    private boolean supersede;
-
-    @Option(names = "--message", paramLabel = "TEXT", description = "A note for the history, such as a commit ID.")
-    private String message = "";
+    private final DeployArguments arguments = new DeployArguments();
 
     @Mixin
     private final DirectoryArguments directories = new DirectoryArguments();
 
-    @Option(
-            names = "--dry-run",
-            description = "Show the version, the targets and the waves, without changing anything.")
-    private boolean dryRun;
-
     @Mixin
-    private final WaitArguments wait = new WaitArguments();
+    private final ProjectFile.Locator projects = new ProjectFile.Locator();
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
@@ -95,41 +79,37 @@ public final class DeployCommand implements Runnable {
 
     @Override
     public void run() {
+        Optional<ProjectFile> project = projects.find(name);
+        Path path = path(project.flatMap(ProjectFile::path));
+        String deployed =
+                name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
+        project.ifPresent(found -> environment = found.applyTo(spec, environment));
+        DeployOptions options = arguments.options(spec, directories::options);
+        DeploymentClient client = node.client().deployments().in(environment);
+        arguments.execute(
+                console,
+                new RolloutMonitor(console, new JvmSignals(), node, json),
+                client,
+                deployed,
+                client.deployment(path, deployed, options));
+    }
+
+    private Path path(Optional<Path> build) {
+        if (file == null) {
+            return build.orElseThrow(() -> new ParameterException(
+                    spec.commandLine(), "FILE is missing; name it, or set 'path' in " + ProjectFile.NAME));
+        }
         if (file.toString().isEmpty() || file.toString().equals("-")) {
             throw new ParameterException(
                     spec.commandLine(),
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
         }
         Path path = file.toAbsolutePath().normalize();
-        String deployed = name != null ? name : String.valueOf(path.getFileName());
-        DeployOptions options = options();
-        DeploymentClient client = node.client().deployments();
-        if (!dryRun) {
-            new RolloutMonitor(console, new JvmSignals(), node, json)
-                    .follow(client, client.deploy(path, deployed, options), wait.limit());
-            return;
+        if (name == null && build.filter(usual -> !usual.equals(path)).isPresent()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "the project file deploys " + build.get() + ", not " + path + "; add --name to say what it is");
         }
-        DeploymentPlan plan = client.plan(path, deployed, options);
-        plan.notes().forEach(note -> console.note("banyan: " + note));
-        if (json) {
-            console.printJson(plan);
-        } else {
-            DeploymentText.plan(plan).forEach(console::print);
-        }
-    }
-
-    private DeployOptions options() {
-        try {
-            DeployOptions options = rollout.applyTo(DeployOptions.defaults())
-                    .withShared(shared)
-                    .withSupersede(supersede)
-                    .withMessage(message)
-                    .withDirectory(directories.options());
-            return TargetOptions.selector(where, spec)
-                    .map(options::withSelector)
-                    .orElse(options);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
-        }
+        return path;
     }
 }

@@ -9,18 +9,23 @@ import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Formats deployments. The details of one fit on a screen, however many members it has. */
 final class DeploymentText {
     private static final int NAMES_MAX = 5;
     private static final int CAUSES_MAX = 3;
     private static final int WAVES_MAX = 8;
+    private static final String UNHEALTHY = "unhealthy";
 
     private DeploymentText() {}
 
@@ -34,6 +39,48 @@ final class DeploymentText {
 
     static String version(String id) {
         return id.isEmpty() ? "none" : VersionId.abbreviate(id);
+    }
+
+    /** The name, with the environment unless it is the default one. */
+    static String title(DeploymentReport report) {
+        return report.name() + (report.environment().isEmpty() ? "" : " (" + report.environment() + ")");
+    }
+
+    /** The arguments that select the deployment in a suggested command. */
+    static String arguments(DeploymentReport report) {
+        return ShellWord.of(report.name())
+                + (report.environment().isEmpty() ? "" : " --environment " + report.environment());
+    }
+
+    private static String word(Member member) {
+        return member.unhealthy() ? UNHEALTHY : word(member.state());
+    }
+
+    /** The number of members by the word for their state, in the order of the states, without zeros. */
+    private static Map<String, Integer> counts(DeploymentReport report) {
+        int unhealthy =
+                (int) report.members().stream().filter(Member::unhealthy).count();
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (MemberState state : MemberState.values()) {
+            if (state == MemberState.FAILED) {
+                counts.put(UNHEALTHY, unhealthy);
+            }
+            counts.put(word(state), report.count(state) - (state == MemberState.FAILED ? unhealthy : 0));
+        }
+        counts.values().removeIf(count -> count == 0);
+        return counts;
+    }
+
+    /** Names the members that are current on a stable version of their own. */
+    static List<String> otherVersions(DeploymentReport report) {
+        return report.in(MemberState.CURRENT).stream()
+                .filter(member -> !version(member.version()).equals(desired(report.generation())))
+                .collect(Collectors.groupingBy(Member::version, TreeMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .limit(CAUSES_MAX)
+                .map(group -> "the stable version of " + names(group.getValue()) + " is " + version(group.getKey()))
+                .toList();
     }
 
     static String names(List<Member> members) {
@@ -61,14 +108,13 @@ final class DeploymentText {
 
     /** The number of members in each state, such as "3 current, 1 offline". */
     static String tally(DeploymentReport report) {
-        return Stream.of(MemberState.values())
-                .filter(state -> report.count(state) > 0)
-                .map(state -> report.count(state) + " " + word(state))
+        return counts(report).entrySet().stream()
+                .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", "));
     }
 
     static String summary(DeploymentReport report) {
-        return report.name() + ": " + word(report.generation().state())
+        return title(report) + ": " + word(report.generation().state())
                 + (report.reason().isEmpty() ? "" : " (" + report.reason() + ")")
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
@@ -80,21 +126,21 @@ final class DeploymentText {
     }
 
     static Table table(List<DeploymentReport> reports) {
-        List<MemberState> shown = List.of(
-                MemberState.CURRENT, MemberState.STAGED, MemberState.FAILED, MemberState.DRIFTED, MemberState.OFFLINE);
+        List<String> shown = new ArrayList<>(List.of("current", "staged", "failed", "drifted", "offline"));
+        if (reports.stream().anyMatch(report -> counts(report).containsKey(UNHEALTHY))) {
+            shown.add(UNHEALTHY);
+        }
         Table table = new Table().name("name").text("version", 0).text("state", 0);
-        shown.forEach(state -> table.figure(word(state), 0));
+        shown.forEach(state -> table.figure(state, 0));
         table.figure("other", 1).text("where", 2);
         for (DeploymentReport report : reports) {
             List<String> row = new ArrayList<>(List.of(
-                    report.name(),
+                    title(report),
                     desired(report.generation()),
                     word(report.generation().state())));
-            shown.forEach(state -> row.add(String.valueOf(report.count(state))));
-            int others = Stream.of(MemberState.values())
-                    .filter(state -> !shown.contains(state))
-                    .mapToInt(report::count)
-                    .sum();
+            Map<String, Integer> counts = counts(report);
+            shown.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
+            int others = counts.values().stream().mapToInt(Integer::intValue).sum();
             row.add(others == 0 ? "" : String.valueOf(others));
             row.add(report.generation().selector());
             table.row(row);
@@ -106,6 +152,7 @@ final class DeploymentText {
         GenerationLine generation = report.generation();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("name", report.name()));
+        rows.add(List.of("environment", report.environment()));
         rows.add(List.of(
                 "state",
                 report.reason().startsWith(word(generation.state()))
@@ -125,20 +172,19 @@ final class DeploymentText {
         rows.add(List.of("message", generation.message()));
         rows.add(List.of("where", generation.selector()));
         rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));
-        for (MemberState state : MemberState.values()) {
-            List<Member> members = report.in(state);
-            rows.add(List.of(
-                    word(state),
-                    report.count(state) == 0
-                            ? ""
-                            : report.count(state) + (members.isEmpty() ? "" : ": " + names(members))));
-        }
+        counts(report).forEach((state, count) -> {
+            List<Member> members = report.members().stream()
+                    .filter(member -> word(member).equals(state))
+                    .toList();
+            rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + names(members))));
+        });
         rows.removeIf(row -> row.get(1).isEmpty());
         List<String> lines = new ArrayList<>(Columns.lines(Columns.left(2), rows));
         report.members().stream()
                 .filter(member -> !member.detail().isEmpty())
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
+        lines.addAll(otherVersions(report));
         return lines;
     }
 
@@ -160,6 +206,7 @@ final class DeploymentText {
                 .text("state", 0)
                 .name("by")
                 .text("created", 2)
+                .text("where", 1)
                 .text("message", 1);
         history.generations()
                 .forEach(one -> table.row(List.of(
@@ -169,6 +216,7 @@ final class DeploymentText {
                         word(one.state()),
                         one.author(),
                         one.created(),
+                        one.selector(),
                         one.message())));
         return table;
     }

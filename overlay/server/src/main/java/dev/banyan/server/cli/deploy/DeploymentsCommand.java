@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -8,10 +9,10 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.cli.text.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,10 +23,11 @@ import picocli.CommandLine.ScopeType;
 /** {@code banyan deployments}: shows and controls deployments. */
 @Command(
         name = "deployments",
+        subcommands = PromoteCommand.class,
         description = {
             "Show, verify and control deployments.",
-            "Lists each deployment with its version and the number of members that are current, staged, failed, drifted or offline. With NAME, also shows the waves, names the members that are not current, and gives the causes of failures.",
-            "With --verify or --repair, the exit code is 1 if a member that responds has modified files or has failed, or if none responds."
+            "Lists each deployment with its version and the number of members that are current, staged, unhealthy, failed, drifted or offline. With NAME, also shows the waves, names the members that are not current, and gives the causes of failures.",
+            "With --verify or --repair, the exit code is 1 if a member that responds has modified files, is unhealthy or has failed, or if none responds."
         },
         footer = {"banyan deployments", "banyan deployments shop --json", "banyan deployments shop --verify"})
 public final class DeploymentsCommand implements Runnable {
@@ -36,13 +38,20 @@ public final class DeploymentsCommand implements Runnable {
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "Show only this deployment, in detail.")
     private @Nullable String name;
 
+    @Option(
+            names = "--environment",
+            paramLabel = "ENV",
+            scope = ScopeType.INHERIT,
+            description = "The environment; required for a change if the name has several.")
+    private @Nullable String environment;
+
     @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
     private boolean verify;
 
     @Option(
             names = "--repair",
             description =
-                    "Have the members verify their files, replace a modified copy, and retry a failed activation. A member that switches runs its hook.")
+                    "Have the members verify their files, replace a modified copy, and activate the version again if it has failed or is unhealthy.")
     private boolean repair;
 
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the result as a JSON object.")
@@ -55,19 +64,44 @@ public final class DeploymentsCommand implements Runnable {
         this.console = console;
     }
 
-    private RolloutMonitor monitor() {
+    DeploymentClient client() {
+        return node.client().deployments().in(environment);
+    }
+
+    boolean namesOtherEnvironmentThan(String expected) {
+        return environment != null && !environment.equalsIgnoreCase(expected);
+    }
+
+    /** The environments of a name to show one by one; none if the command means a single one. */
+    private List<String> several(String deployment) {
+        List<String> all = environment == null ? client().environments(deployment) : List.of();
+        return all.size() > 1 ? all : List.of();
+    }
+
+    RolloutMonitor monitor() {
         return new RolloutMonitor(console, new JvmSignals(), node, json);
     }
 
     @Override
     public void run() {
-        DeploymentClient client = node.client().deployments();
-        List<DeploymentReport> reports = (name == null ? client.list() : List.of(client.status(name)))
+        DeploymentClient client = client();
+        List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
                 .stream().map(report -> checked(client, report)).toList();
         if (json) {
-            console.printJson(name == null ? Map.of("deployments", reports) : reports.get(0));
+            // Scripts that know no environments go on seeing the default one.
+            console.printJson(
+                    name == null
+                                    || (reports.size() > 1
+                                            && !reports.get(0).environment().isEmpty())
+                            ? Map.of("deployments", reports)
+                            : reports.get(0));
         } else if (name != null) {
-            DeploymentText.details(reports.get(0)).forEach(console::print);
+            for (DeploymentReport report : reports) {
+                if (!report.equals(reports.get(0))) {
+                    console.print("");
+                }
+                DeploymentText.details(report).forEach(console::print);
+            }
         } else if (reports.isEmpty()) {
             console.note("banyan: there are no deployments; start one with 'banyan deploy'");
         } else {
@@ -78,11 +112,21 @@ public final class DeploymentsCommand implements Runnable {
         }
     }
 
+    private List<DeploymentReport> statuses(DeploymentClient client, String deployment) {
+        List<String> all = several(deployment);
+        return all.isEmpty()
+                ? List.of(client.status(deployment))
+                : all.stream().map(one -> client.in(one).status(deployment)).toList();
+    }
+
     private DeploymentReport checked(DeploymentClient client, DeploymentReport report) {
         if (repair) {
             return monitor().await(client, client.command(report.name(), "repair", Map.of()), Optional.empty());
         }
-        return verify ? client.command(report.name(), "verify", Map.of()) : report;
+        return verify
+                ? client.in(report.environment().isEmpty() ? null : report.environment())
+                        .command(report.name(), "verify", Map.of())
+                : report;
     }
 
     private void requireIntact(DeploymentReport report) {
@@ -97,11 +141,15 @@ public final class DeploymentsCommand implements Runnable {
         }
         List<DeploymentStatus.Member> bad = DeploymentText.troubled(report);
         if (!bad.isEmpty()) {
-            throw new CommandFailedException(report.name() + " is not intact on " + DeploymentText.names(bad) + " ("
+            throw new CommandFailedException(DeploymentText.title(report)
+                    + (bad.stream().allMatch(DeploymentStatus.Member::unhealthy)
+                            ? " is unhealthy on "
+                            : " is not intact on ")
+                    + DeploymentText.names(bad) + " ("
                     + DeploymentText.cause(bad.get(0)) + ")"
                     + (repair
                             ? ""
-                            : "; 'banyan deployments " + ShellWord.of(report.name()) + " --repair" + node.typed()
+                            : "; 'banyan deployments " + DeploymentText.arguments(report) + " --repair" + node.typed()
                                     + "' restores it"));
         }
     }
@@ -111,13 +159,13 @@ public final class DeploymentsCommand implements Runnable {
             description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
             footer = {"banyan deployments pause shop"})
     void pause(@Parameters(paramLabel = "NAME", description = NAME) String deployment) {
-        show(node.client().deployments().command(deployment, "pause", Map.of()));
+        show(client().command(deployment, "pause", Map.of()));
     }
 
     @Command(
             name = "resume",
             description = {
-                "Resume or promote a rollout.",
+                "Continue a rollout that is paused or held.",
                 "This node takes over the rollout and follows it, as 'banyan deploy' does. After a failure, the failed members try again."
             },
             footer = {"banyan deployments resume shop"})
@@ -127,13 +175,18 @@ public final class DeploymentsCommand implements Runnable {
                             names = "--ignore-offline",
                             description = "Stop counting the targets that are offline now towards --min-reachable.")
                     boolean ignoreOffline,
+            @Option(
+                            names = "--migration",
+                            paramLabel = "ACTION",
+                            description =
+                                    "If the migration has failed or its outcome is unknown: 'retry' runs it again, 'skip' counts it as done.")
+                    @Nullable
+                    MigrationDecision migration,
             @Mixin WaitArguments wait) {
-        DeploymentClient client = node.client().deployments();
-        monitor()
-                .follow(
-                        client,
-                        client.command(deployment, "resume", Map.of("ignoreOffline", ignoreOffline)),
-                        wait.limit());
+        Map<String, Object> fields = new TreeMap<>(Map.of("ignoreOffline", ignoreOffline));
+        Optional.ofNullable(migration).ifPresent(decision -> fields.put("migration", decision.name()));
+        DeploymentClient client = client();
+        monitor().follow(client, client.command(deployment, "resume", fields), wait.limit());
     }
 
     @Command(
@@ -144,12 +197,22 @@ public final class DeploymentsCommand implements Runnable {
             },
             footer = {"banyan deployments history shop"})
     void history(@Parameters(paramLabel = "NAME", description = NAME) String deployment) {
-        DeploymentHistory history = node.client().deployments().history(deployment);
         if (json) {
-            console.printJson(history);
-        } else {
-            DeploymentText.history(history).lines(console.resultColumns()).forEach(console::print);
+            console.printJson(client().history(deployment));
+            return;
         }
+        List<String> all = several(deployment);
+        if (all.isEmpty()) {
+            print(client().history(deployment));
+        }
+        for (String one : all) {
+            console.print("environment " + one);
+            print(client().in(one).history(deployment));
+        }
+    }
+
+    private void print(DeploymentHistory history) {
+        DeploymentText.history(history).lines(console.resultColumns()).forEach(console::print);
     }
 
     @Command(
@@ -165,7 +228,7 @@ public final class DeploymentsCommand implements Runnable {
                             names = "--delete-files",
                             description = "Also delete the name and its versions on the targets. Shared paths remain.")
                     boolean deleteFiles) {
-        show(node.client().deployments().command(deployment, "remove", Map.of("deleteFiles", deleteFiles)));
+        show(client().command(deployment, "remove", Map.of("deleteFiles", deleteFiles)));
     }
 
     private void show(DeploymentReport report) {

@@ -69,6 +69,13 @@ final class RolloutArguments {
     private Duration healthTimeout = DeployOptions.defaults().healthTimeout();
 
     @Option(
+            names = "--bake",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Keep counting failures this long after the last wave, before the version becomes stable.")
+    private Duration bake = Duration.ZERO;
+
+    @Option(
             names = "--max-failures",
             paramLabel = "N",
             description = "Stop when more than this many members have failed (default: 0).")
@@ -98,6 +105,7 @@ final class RolloutArguments {
                 .withBySite(bySite)
                 .withMinHealthy(minHealthy)
                 .withHealthTimeout(healthTimeout)
+                .withBake(bake)
                 .withMaxFailures(maxFailures)
                 .withRollbackOnFailure(onFailure == OnFailure.rollback);
         if (batch != null) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.DeploymentStatus.Member;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
@@ -13,7 +14,6 @@ import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
-import dev.banyan.server.cli.text.ShellWord;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +35,7 @@ public final class RolloutMonitor {
     private final NodeOptions node;
     private final boolean json;
     private final Set<String> failed = new HashSet<>();
+    private String omitted = "";
     private String stage = "";
     private String tally = "";
     private long tallyNanos;
@@ -50,6 +51,21 @@ public final class RolloutMonitor {
         this.json = json;
     }
 
+    /** Prints the result of a dry run. */
+    void show(DeploymentPlan plan) {
+        plan.notes().forEach(note -> console.note("banyan: " + note));
+        if (json) {
+            console.printJson(plan);
+        } else {
+            DeploymentText.plan(plan).forEach(console::print);
+        }
+    }
+
+    /** Suppresses a note that the operator has already confirmed. */
+    void omit(String note) {
+        omitted = note;
+    }
+
     /**
      * Waits for the generation of a report, and throws {@link CommandFailedException} unless it succeeds.
      *
@@ -57,8 +73,11 @@ public final class RolloutMonitor {
      */
     public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
         GenerationLine generation = started.generation();
-        started.notes().forEach(note -> console.note("banyan: " + note));
-        progress(started.name() + ": " + (generation.action().equals("rollback") ? "rolling back to" : "deploying")
+        started.notes().stream().filter(note -> !note.equals(omitted)).forEach(note -> console.note("banyan: " + note));
+        progress(DeploymentText.title(started) + ": "
+                + (generation.action().equals("rollback")
+                        ? "rolling back to"
+                        : started.reason().startsWith("was ended") ? "withdrawing" : "deploying")
                 + " version " + DeploymentText.version(generation.version())
                 + (started.targets() == 0 ? "" : " on " + Format.count(started.targets(), "member", "members"))
                 + " (generation " + generation.number() + ")");
@@ -73,6 +92,7 @@ public final class RolloutMonitor {
             return;
         }
         noteAbsent(report);
+        DeploymentText.otherVersions(report).forEach(line -> console.note("banyan: " + line));
         if (!report.succeeded()) {
             throw new CommandFailedException(failure(report));
         }
@@ -83,24 +103,28 @@ public final class RolloutMonitor {
 
     /** Returns the last report, which is unfinished if the limit has passed. */
     DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
-        return Interruptible.await(
-                signals,
-                showsProgress
-                        ? "the rollout continues; " + command("deployments", started) + " shows it, and "
-                                + command("rollback", started) + " undoes it"
-                        : "the repair continues; " + command("deployments", started) + " shows it",
-                () -> {
-                    long startNanos = System.nanoTime();
-                    DeploymentReport report = started;
-                    show(report);
-                    while (!report.finished()
-                            && limit.filter(time -> System.nanoTime() - startNanos > time.toNanos())
-                                    .isEmpty()) {
-                        report = next(client, report);
-                        show(report);
-                    }
-                    return report;
-                });
+        return Interruptible.await(signals, afterInterrupt(started), () -> {
+            long startNanos = System.nanoTime();
+            DeploymentReport report = started;
+            show(report);
+            while (!report.finished()
+                    && limit.filter(time -> System.nanoTime() - startNanos > time.toNanos())
+                            .isEmpty()) {
+                report = next(client, report);
+                show(report);
+            }
+            return report;
+        });
+    }
+
+    private String afterInterrupt(DeploymentReport started) {
+        String shows = command("deployments", started) + " shows it";
+        if (!showsProgress) {
+            return "the repair continues; " + shows;
+        }
+        return started.generation().action().equals("rollback")
+                ? "the rollback continues; " + shows
+                : "the rollout continues; " + shows + ", and " + command("rollback", started) + " undoes it";
     }
 
     private static DeploymentReport next(DeploymentClient client, DeploymentReport report) {
@@ -112,7 +136,7 @@ public final class RolloutMonitor {
                 if (errors == ERRORS_MAX) {
                     throw new CommandFailedException(
                             e.getMessage() + "; if the node has stopped, continue with 'banyan deployments resume "
-                                    + ShellWord.of(report.name()) + "' on any deployer",
+                                    + DeploymentText.arguments(report) + "' on any deployer",
                             e);
                 }
             }
@@ -141,12 +165,17 @@ public final class RolloutMonitor {
             stage = state + report.reason();
             tally = DeploymentText.tally(report);
             tallyNanos = System.nanoTime();
-            progress("  " + DeploymentText.word(state) + (state.equals("PAUSED") ? " (" + report.reason() + ")" : "")
+            progress("  " + DeploymentText.word(state)
+                    + (report.reason().isEmpty() || state.equals("ROLLING_BACK") ? "" : " (" + report.reason() + ")")
                     + (tally.isEmpty() ? "" : ": " + tally) + advice(report));
         }
     }
 
     private String advice(DeploymentReport report) {
+        if (report.reason().startsWith("the outcome of the migration")) {
+            return "; check it, and run " + command("deployments resume --migration retry", report)
+                    + " or the same with --migration skip";
+        }
         if (report.reason().contains("known targets")) {
             return "; waiting for them, or for " + command("deployments resume --ignore-offline", report);
         }
@@ -187,29 +216,35 @@ public final class RolloutMonitor {
                 ? ""
                 : DeploymentText.names(troubled) + " (" + DeploymentText.cause(troubled.get(0)) + ")";
         if (generation.state().equals("SUPERSEDED")) {
-            return "the rollout of " + report.name() + " was " + report.reason();
+            return "the rollout of " + DeploymentText.title(report) + " was " + report.reason();
         }
         if (generation.action().equals("rollback")) {
-            return "the rollback of " + report.name()
+            return "the rollback of " + DeploymentText.title(report)
                     + (unhealthy.isEmpty()
                             ? " is confirmed by no member yet"
-                            : " is incomplete on " + unhealthy + "; " + command("deployments --repair", report)
-                                    + " tries again");
+                            : " is incomplete on " + unhealthy + "; "
+                                    + (troubled.get(0).state() == MemberState.UNCHANGED
+                                            ? "stop the service there, or deploy another version"
+                                            : command("deployments --repair", report) + " tries again"));
         }
+        List<Member> restored = report.in(MemberState.UNCHANGED).stream()
+                .filter(member -> member.detail().isEmpty())
+                .toList();
         String outcome = generation.state().equals("ROLLED_BACK")
                 ? "rolled back to version " + DeploymentText.version(generation.stableVersion())
-                        + (unhealthy.isEmpty() ? "" : ", but not healthy on " + unhealthy)
+                        + (unhealthy.isEmpty() ? "" : ", but incomplete on " + unhealthy)
                 : report.reason().startsWith("paused")
                         ? command("deployments resume", report) + " tries again"
                         : "there is no earlier deployment to return to"
-                                + (report.count(MemberState.UNCHANGED) == 0
+                                + (restored.isEmpty()
                                         ? ""
-                                        : ", but " + DeploymentText.names(report.in(MemberState.UNCHANGED))
-                                                + " kept or restored what ran before");
-        return "the rollout of " + report.name() + " " + report.reason() + "; " + outcome;
+                                        : ", but " + DeploymentText.names(restored)
+                                                + " kept or restored what ran before")
+                                + (troubled.isEmpty() ? "" : "; it remains on " + DeploymentText.names(troubled));
+        return "the rollout of " + DeploymentText.title(report) + " " + report.reason() + "; " + outcome;
     }
 
     private String command(String words, DeploymentReport report) {
-        return "'banyan " + words + " " + ShellWord.of(report.name()) + node.typed() + "'";
+        return "'banyan " + words + " " + DeploymentText.arguments(report) + node.typed() + "'";
     }
 }

@@ -5,11 +5,11 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.deploy.RollbackArguments;
 import dev.banyan.server.cli.deploy.RolloutMonitor;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,15 +25,22 @@ import picocli.CommandLine.Parameters;
             "Undoes the latest release that is current on a selected member. Each member verifies its"
                     + " copy, switches to it and runs its hook. A member that lacks the version downloads it from"
                     + " another. 'banyan releases NAME' lists the versions.",
-            "A deployment is rolled back as a whole, in batches, to its previous stable version; members that are offline follow later. Do not select members then. 'banyan deployments history NAME' lists its versions."
+            "In a deployment, each member returns to the last stable version that was deployed to it: unhealthy members at once, the others in batches, and offline ones later. Repeating the command continues an unfinished rollback. 'banyan deployments history NAME' lists its versions."
         },
-        footer = {"banyan rollback app", "banyan rollback app --version-id 3f2a9c1b --where stage=test"})
+        footer = {
+            "banyan rollback app",
+            "banyan rollback shop --environment live --now",
+            "banyan rollback app --version-id 3f2a9c1b --where role=web"
+        })
 public final class RollbackCommand implements Runnable {
     private final Console console;
     private final Signals signals;
 
-    @Parameters(paramLabel = "NAME", description = "The name of the directory on the members.")
-    private String name = "";
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "The name of the directory on the members (default: that in the project file).")
+    private @Nullable String typedName;
 
     @Option(
             names = "--version-id",
@@ -44,6 +51,9 @@ public final class RollbackCommand implements Runnable {
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
+
+    @Mixin
+    private final RollbackArguments deployment = new RollbackArguments();
 
     @Option(
             names = "--wait",
@@ -70,14 +80,14 @@ public final class RollbackCommand implements Runnable {
 
     @Override
     public void run() {
+        String name = deployment.name(typedName);
         AdminClient client = node.client();
-        if (!targets.isGiven() && client.deployments().isDeployed(name)) {
+        if (deployment.appliesTo(client, name, targets)) {
             DeploymentClient deployments = client.deployments();
             new RolloutMonitor(console, signals, node, json)
                     .follow(
                             deployments,
-                            deployments.command(
-                                    name, "rollback", version == null ? Map.of() : Map.of("version", version)),
+                            deployment.start(console, deployments, name, Optional.ofNullable(version), targets.where()),
                             wait.isNone() ? Optional.of(Duration.ZERO) : Optional.empty());
             return;
         }

@@ -184,7 +184,7 @@ final class FakeBackend implements AdminBackend {
             "core",
             new TreeMap<>(Map.of("core", 1, "edge", 3)),
             new NodeStatus.SiteStatus("eu", 0, 700, 300),
-            List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false)));
+            List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false, "", false)));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),

@@ -1,0 +1,11 @@
+package dev.banyan.server.admin.json;
+
+import java.util.List;
+
+/**
+ * The environments of a name.
+ *
+ * @param deployed as in {@link DeploymentHistory}, in any environment
+ * @param environments sorted, with {@code default} first; removed ones only if no other remains
+ */
+public record DeploymentEnvironments(String name, boolean deployed, List<String> environments) {}

@@ -1,0 +1,32 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import picocli.CommandLine.Option;
+
+/** Asks the operator before a change that is often a mistake. Scripts are never asked. */
+final class Confirmation {
+    @Option(
+            names = "--yes",
+            description =
+                    "Do not ask for confirmation. There is no question without a terminal, or if CI is set in the environment.")
+    private boolean yes;
+
+    /** Some CI systems give their jobs a terminal that nobody reads. */
+    boolean isNeeded(Console console) {
+        return !yes
+                && console.outIsTerminal()
+                && console.errIsTerminal()
+                && System.console() != null
+                && System.getenv().getOrDefault("CI", "").isEmpty();
+    }
+
+    /** Throws {@link CommandFailedException} unless the operator agrees. */
+    void require(Console console, String warning) {
+        console.note("banyan: " + warning);
+        String answer = System.console().readLine("Continue? [y/N] ");
+        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+            throw new CommandFailedException("nothing was changed; --yes skips the question");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.TargetOptions;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options and the steps that {@code deploy} and {@code deployments promote} have in common. */
+final class DeployArguments {
+    @Option(
+            names = "--where",
+            paramLabel = "SELECTOR",
+            description =
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: the environment's selector, or all members).")
+    private List<String> where = List.of();
+
+    @Mixin
+    private final RolloutArguments rollout = new RolloutArguments();
+
+    @Option(
+            names = "--shared",
+            paramLabel = "PATH",
+            split = ",",
+            description =
+                    "Keep these comma-separated paths in NAME.shared, and link them into this and all later versions.")
+    private List<String> shared = List.of();
+
+    @Option(
+            names = "--unshare",
+            paramLabel = "PATH",
+            split = ",",
+            description = "Stop sharing these comma-separated paths. Their data remains in NAME.shared.")
+    private List<String> unshared = List.of();
+
+    @Option(names = "--supersede", description = "Replace a rollout of this name that is in progress or paused.")
+    private boolean supersede;
+
+    @Option(names = "--message", paramLabel = "TEXT", description = "A note for the history, such as a commit ID.")
+    private String message = "";
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the version, the targets and the waves, without changing anything.")
+    private boolean dryRun;
+
+    @Mixin
+    private final WaitArguments wait = new WaitArguments();
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    /** Returns the options, or throws {@link ParameterException}. */
+    DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory) {
+        try {
+            DeployOptions options = rollout.applyTo(DeployOptions.defaults())
+                    .withShared(shared)
+                    .withUnshared(unshared)
+                    .withSupersede(supersede)
+                    .withMessage(message)
+                    .withDirectory(directory.get());
+            return TargetOptions.selector(where, spec)
+                    .map(options::withSelector)
+                    .orElse(options);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Shows the plan, or starts the rollout and follows it. */
+    void execute(
+            Console console,
+            RolloutMonitor monitor,
+            DeploymentClient client,
+            String name,
+            DeploymentClient.Rollout request) {
+        if (dryRun) {
+            monitor.show(request.plan());
+            return;
+        }
+        // A plan reads all files, so it is made only if the selector may change.
+        if (confirmation.isNeeded(console)
+                && client.head(name)
+                        .filter(head -> !head.selector().equals(String.join(",", where)))
+                        .isPresent()) {
+            String change = request.plan().selectorChange();
+            if (!change.isEmpty()) {
+                confirmation.require(console, change);
+                monitor.omit(change);
+            }
+        }
+        monitor.follow(client, request.start(), wait.limit());
+    }
+}

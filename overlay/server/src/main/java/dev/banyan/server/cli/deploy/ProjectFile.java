@@ -1,0 +1,194 @@
+package dev.banyan.server.cli.deploy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValueType;
+import dev.banyan.server.cli.options.DirectoryArguments;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The file in an application's repository that holds its name, its environments and their options. Its keys are options of {@code deploy}. Methods throw
+ * {@link ConfigException} for a mistake in it.
+ */
+record ProjectFile(Path file, Config config) {
+    static final String NAME = "banyan-deploy.conf";
+
+    private static final String ENVIRONMENTS = "environments";
+    private static final List<String> OPTIONS = List.of(
+            "where",
+            "canary",
+            "batch",
+            "interval",
+            "promote",
+            "by-site",
+            "min-healthy",
+            "health-timeout",
+            "bake",
+            "max-failures",
+            "on-failure",
+            "min-reachable",
+            "shared",
+            "exclude",
+            "include",
+            "owner",
+            "keep-versions",
+            "timeout");
+
+    /** The option that names the file. */
+    static final class Locator {
+        @Option(
+                names = "--project",
+                paramLabel = "FILE",
+                description = "The file with the application's name, environments and options (default: " + NAME
+                        + " in the working directory or above it in the repository).")
+        private @Nullable Path given;
+
+        /** The typed name, or else that in the file. */
+        String name(@Nullable String typed, CommandSpec command) {
+            return typed != null
+                    ? typed
+                    : find(null)
+                            .map(ProjectFile::name)
+                            .orElseThrow(() -> new ParameterException(
+                                    command.commandLine(), "NAME is missing, and there is no " + NAME + " here"));
+        }
+
+        /** The file for a name, or for any name if that is null. One that is found, rather than given, applies only to its own name. */
+        Optional<ProjectFile> find(@Nullable String name) {
+            return given != null
+                    ? Optional.of(read(given))
+                    : search(Path.of("").toAbsolutePath())
+                            .map(ProjectFile::read)
+                            .filter(project -> name == null || name.equals(project.name()));
+        }
+    }
+
+    /** Outside a repository, parent directories are not searched, because other users may write there. */
+    static Optional<Path> search(Path directory) {
+        List<Path> upwards =
+                Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
+        long below = upwards.stream()
+                .takeWhile(one -> !Files.exists(one.resolve(".git")))
+                .count();
+        return upwards.stream()
+                .limit(below == upwards.size() ? 1 : below + 1)
+                .map(one -> one.resolve(NAME))
+                .filter(Files::exists)
+                .findFirst();
+    }
+
+    static ProjectFile read(Path file) {
+        ProjectFile project = new ProjectFile(
+                file.toAbsolutePath(),
+                ConfigFactory.parseFile(
+                                file.toFile(),
+                                ConfigParseOptions.defaults()
+                                        .setAllowMissing(false)
+                                        .setSyntax(ConfigSyntax.CONF))
+                        .resolve());
+        project.name();
+        parse(project.common());
+        project.environments().values().forEach(ProjectFile::parse);
+        return project;
+    }
+
+    String name() {
+        return config.getString("name");
+    }
+
+    /** The build, resolved against the directory of this file. */
+    Optional<Path> path() {
+        return Optional.of("path")
+                .filter(config::hasPath)
+                .map(key -> file.resolveSibling(config.getString(key)).normalize());
+    }
+
+    private Config common() {
+        return config.withoutPath("name").withoutPath("path").withoutPath(ENVIRONMENTS);
+    }
+
+    private SortedMap<String, Config> environments() {
+        SortedMap<String, Config> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        if (config.hasPath(ENVIRONMENTS)) {
+            config.getObject(ENVIRONMENTS)
+                    .keySet()
+                    .forEach(key -> all.put(key, config.getConfig(ConfigUtil.joinPath(ENVIRONMENTS, key))));
+        }
+        return all;
+    }
+
+    /**
+     * Sets the options of a command that were not typed.
+     *
+     * @return the environment: the given one, or else the only one in the file; null if there is none
+     */
+    @Nullable
+    String applyTo(CommandSpec command, @Nullable String given) {
+        SortedMap<String, Config> all = environments();
+        String environment = given == null && all.size() == 1 ? all.firstKey() : given;
+        Config own = all.isEmpty()
+                ? ConfigFactory.empty()
+                : all.get(Objects.requireNonNullElse(environment, "").strip());
+        if (own == null) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    file + " defines the environments " + String.join(", ", all.keySet())
+                            + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
+        }
+        parse(own.withFallback(common())).forEach((option, value) -> {
+            if (command.findOption(option) != null
+                    && !command.commandLine().getParseResult().hasMatchedOption(option)) {
+                command.findOption(option).setValue(value);
+            }
+        });
+        return environment;
+    }
+
+    /** Converts the values as the command line would, by option. */
+    private static Map<String, Object> parse(Config options) {
+        Map<String, Object> values = new TreeMap<>();
+        options.root().forEach((key, value) -> {
+            if (!OPTIONS.contains(key)) {
+                throw new ConfigException.BadValue(
+                        value.origin(), key, "unknown option; the options are " + String.join(", ", OPTIONS));
+            }
+            CommandLine parser = new CommandLine(CommandSpec.create())
+                    .addMixin("deploy", new DeployArguments())
+                    .addMixin("directory", new DirectoryArguments())
+                    .setCaseInsensitiveEnumValuesAllowed(true);
+            OptionSpec option = parser.getCommandSpec().findOption(key);
+            List<String> texts = value.valueType() == ConfigValueType.LIST
+                    ? options.getStringList(key)
+                    : List.of(
+                            option.typeInfo().isBoolean()
+                                    ? String.valueOf(options.getBoolean(key))
+                                    : options.getString(key));
+            try {
+                parser.parseArgs(
+                        texts.stream().map(text -> "--" + key + "=" + text).toArray(String[]::new));
+            } catch (ParameterException e) {
+                throw new ConfigException.BadValue(value.origin(), key, String.valueOf(e.getMessage()), e);
+            }
+            values.put(key, option.getValue());
+        });
+        return values;
+    }
+}

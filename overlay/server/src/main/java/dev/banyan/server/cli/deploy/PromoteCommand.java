@@ -1,0 +1,93 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.DeploymentClient;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code banyan deployments promote}: deploys the version of one environment to another. */
+@Command(
+        name = "promote",
+        description = {
+            "Deploy one environment's version to another.",
+            "Members supply the tested bytes, so the build is not needed. Without rollout options, here or in the project file, those of the environment's last deployment apply. To continue after canaries, use 'resume' instead."
+        },
+        footer = {"banyan deployments promote shop --from test --to live"})
+final class PromoteCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "The name of the deployment (default: that in the project file).")
+    private @Nullable String name;
+
+    @Option(
+            names = "--from",
+            paramLabel = "ENV",
+            required = true,
+            description = "The environment that runs the version.")
+    private String from = "";
+
+    @Option(names = "--to", paramLabel = "ENV", required = true, description = "The environment that is to run it.")
+    private String to = "";
+
+    @Option(
+            names = "--version-id",
+            paramLabel = "DIGITS",
+            description =
+                    "Promote this version, which was stable in the first environment (default: its current one, if that has succeeded and is healthy).")
+    private @Nullable String version;
+
+    @Mixin
+    private final DeployArguments arguments = new DeployArguments();
+
+    @Option(
+            names = "--keep-versions",
+            paramLabel = "N",
+            description = "How many previous versions each member retains (default: 1).")
+    private int keepVersions = DirectoryOptions.defaults().keepVersions();
+
+    @Mixin
+    private final ProjectFile.Locator projects = new ProjectFile.Locator();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private DeploymentsCommand parent;
+
+    PromoteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        if (parent.namesOtherEnvironmentThan(to)) {
+            throw new ParameterException(spec.commandLine(), "--environment differs from --to; omit it");
+        }
+        String deployed = projects.name(name, spec);
+        projects.find(name).ifPresent(project -> project.applyTo(spec, to));
+        DeployOptions options =
+                arguments.options(spec, () -> DirectoryOptions.defaults().withKeepVersions(keepVersions));
+        DeploymentClient client = parent.client().in(to);
+        arguments.execute(
+                console,
+                parent.monitor(),
+                client,
+                deployed,
+                client.promotion(deployed, from, Optional.ofNullable(version), options));
+    }
+}

@@ -1,0 +1,107 @@
+package dev.banyan.server.cli.deploy;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.TargetOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options of {@code rollback} that apply only to deployments. */
+public final class RollbackArguments {
+    @Option(
+            names = "--environment",
+            paramLabel = "ENV",
+            description = "The environment of a deployment; required if it has several.")
+    private @Nullable String environment;
+
+    @Option(
+            names = "--now",
+            description =
+                    "Switch all members of a deployment at once, without draining them. Ends running hooks immediately.")
+    private boolean now;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private final ProjectFile.Locator projects = new ProjectFile.Locator();
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    /** The typed name, or else that in the project file. */
+    public String name(@Nullable String typed) {
+        return projects.name(typed, spec);
+    }
+
+    /** Whether the command means a deployment. Other members can have received the same name with {@code send}. */
+    public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
+        if (!targets.to().isEmpty()) {
+            if (environment != null || now) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "the members of a deployment are selected by their labels; use --where instead of --to");
+            }
+            return false;
+        }
+        return environment != null
+                || (client.deployments().isDeployed(name)
+                        && targets.where()
+                                .map(selector -> concerns(client, name, selector))
+                                .orElse(true));
+    }
+
+    private static boolean concerns(AdminClient client, String name, Selector selector) {
+        List<String> deployed = client.deployments().environments(name).stream()
+                .flatMap(one -> client.deployments().in(one).history(name).generations().stream()
+                        .takeWhile(generation -> !generation.action().equals("remove")))
+                .map(GenerationLine::selector)
+                .distinct()
+                .toList();
+        return deployed.contains(selector.toString())
+                || client.members().stream()
+                        .anyMatch(member -> selector.matches(member.labels())
+                                && deployed.stream()
+                                        .anyMatch(text -> text.isEmpty()
+                                                || Selector.parse(text).matches(member.labels())));
+    }
+
+    /** Starts or continues the rollback. */
+    public DeploymentReport start(
+            Console console,
+            DeploymentClient deployments,
+            String name,
+            Optional<String> version,
+            Optional<Selector> where) {
+        DeploymentClient client = deployments.in(environment);
+        if (version.isEmpty()
+                && confirmation.isNeeded(console)
+                && client.head(name)
+                        .filter(head -> head.action().equals("rollback"))
+                        .isPresent()
+                && client.status(name).succeeded()) {
+            confirmation.require(
+                    console, "the last rollback of " + name + " has finished, so this one goes back a further version");
+        }
+        Map<String, Object> fields = new TreeMap<>();
+        version.ifPresent(digits -> fields.put("version", digits));
+        where.ifPresent(selector -> fields.put("where", selector.toString()));
+        if (now) {
+            fields.put("now", true);
+        }
+        return client.command(name, "rollback", fields);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.banyan.overlay;
+
+import java.util.Optional;
+
+/** Options for the rollback of a deployment. Immutable. By default, the last deployment is undone in batches. */
+public final class RollbackOptions {
+    private final Optional<String> version;
+    private final Optional<Selector> selector;
+    private final boolean immediate;
+
+    private RollbackOptions(Optional<String> version, Optional<Selector> selector, boolean immediate) {
+        this.version = version;
+        this.selector = selector;
+        this.immediate = immediate;
+    }
+
+    /** Returns the default options. */
+    public static RollbackOptions defaults() {
+        return new RollbackOptions(Optional.empty(), Optional.empty(), false);
+    }
+
+    /** Returns the beginning of the ID of the version to return to; empty for each member's previous version. */
+    public Optional<String> version() {
+        return version;
+    }
+
+    /** Returns the members to roll back; empty for those of the last deployment. */
+    public Optional<Selector> selector() {
+        return selector;
+    }
+
+    /** Returns whether all members switch at once. */
+    public boolean immediate() {
+        return immediate;
+    }
+
+    /** Returns a copy that returns to the stable version whose ID begins with these digits. */
+    public RollbackOptions withVersion(String digits) {
+        return new RollbackOptions(Optional.of(digits), selector, immediate);
+    }
+
+    /** Returns a copy that applies only to the members that match, now or later. */
+    public RollbackOptions withSelector(Selector members) {
+        return new RollbackOptions(version, Optional.of(members), immediate);
+    }
+
+    /** Returns a copy that does or does not switch all members at once, without draining them, verifying their files or waiting for running hooks. */
+    public RollbackOptions withImmediate(boolean now) {
+        return new RollbackOptions(version, selector, now);
+    }
+}

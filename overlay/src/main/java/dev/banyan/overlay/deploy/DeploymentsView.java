@@ -1,0 +1,267 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.DeploymentPlan;
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.MigrationDecision;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.RollbackOptions;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.CommandRefusedException;
+import dev.banyan.overlay.deploy.core.Commands;
+import dev.banyan.overlay.deploy.core.Environments;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
+import dev.banyan.overlay.group.Callbacks;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The public interface to a group's deployments. Thread-safe.
+ *
+ * @param named the environment, normalized; empty to use the only one of each name
+ */
+record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQueries queries, Optional<String> named)
+        implements Deployments {
+    @Override
+    public Deployments environment(String environment) {
+        return new DeploymentsView(context, commands, queries, Optional.of(DeploymentKey.normalized(environment)));
+    }
+
+    /** The environments in use or, if there are none, the removed ones. */
+    private static List<String> inUse(SortedMap<String, Ledger> ledgers) {
+        return live(ledgers).isEmpty() ? List.copyOf(ledgers.keySet()) : live(ledgers);
+    }
+
+    private static List<String> live(SortedMap<String, Ledger> ledgers) {
+        return ledgers.entrySet().stream()
+                .filter(one -> one.getValue().live().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** An unauthorised author must not make a name ambiguous. */
+    private List<String> known(String name) {
+        SortedMap<String, Ledger> trusted = context.trusted(name);
+        return inUse(
+                trusted.isEmpty() ? context.records().displayed(context.host().group(), name) : trusted);
+    }
+
+    @Override
+    public List<String> environments(String name) {
+        return known(name).stream().map(Environments::text).toList();
+    }
+
+    private OverlayException ambiguous(String name) {
+        return new OverlayException(name + " is deployed in environments (" + String.join(", ", environments(name))
+                + "); name one with --environment");
+    }
+
+    /** The deployment that a command changes. */
+    private DeploymentKey changed(String name) {
+        List<String> candidates = named.map(List::of).orElseGet(() -> known(name));
+        if (candidates.size() > 1) {
+            throw ambiguous(name);
+        }
+        return new DeploymentKey(name, candidates.isEmpty() ? "" : candidates.get(0));
+    }
+
+    /** The deployment that a query refers to. Programs that know no environments go on seeing the default one. */
+    private DeploymentKey shown(String name) {
+        return named.isEmpty() && known(name).contains("") ? new DeploymentKey(name, "") : changed(name);
+    }
+
+    /** The deployment that gets a new version. A forgotten option must not deploy to the only environment, which may be the live one. */
+    private DeploymentKey deployed(String name) {
+        if (named.isEmpty() && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
+            throw ambiguous(name);
+        }
+        return new DeploymentKey(name, named.orElse(""));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options) {
+        return command(() -> deployed(name), key -> commands.deploy(commands.path(source), key, options));
+    }
+
+    @Override
+    public CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options) {
+        return result(() -> commands.plan(commands.path(source), deployed(name), options));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> promote(
+            String name, String from, Optional<String> version, DeployOptions options) {
+        return command(
+                () -> deployed(name),
+                key -> commands.deploy(origin(key, from, version), key, withSelector(key, options)));
+    }
+
+    @Override
+    public CompletionStage<DeploymentPlan> planPromotion(
+            String name, String from, Optional<String> version, DeployOptions options) {
+        return result(() -> {
+            DeploymentKey key = deployed(name);
+            return commands.plan(origin(key, from, version), key, withSelector(key, options));
+        });
+    }
+
+    private OperatorCommands.Origin origin(DeploymentKey to, String from, Optional<String> version) {
+        DeploymentKey source = new DeploymentKey(to.name(), DeploymentKey.normalized(from));
+        if (source.equals(to)) {
+            throw new OverlayException("cannot promote " + to + " to itself; name two different environments");
+        }
+        return commands.environment(source, version);
+    }
+
+    /** A promotion keeps the selector, also that of the default environment. */
+    private DeployOptions withSelector(DeploymentKey key, DeployOptions options) {
+        return context.trusted(key)
+                .live()
+                .map(Generation::selector)
+                .filter(selector -> options.selector().isEmpty() && !selector.isEmpty())
+                .map(selector -> options.withSelector(Selector.parse(selector)))
+                .orElse(options);
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> completion(DeploymentStatus started) {
+        DeploymentKey key = new DeploymentKey(started.name(), started.environment());
+        return result(() ->
+                queries.poll(() -> queries.status(key, started.generation().id()), DeploymentStatus::finished));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> status(String name) {
+        return result(() -> queries.status(shown(name)));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> status(String name, String generation) {
+        return result(() -> queries.status(
+                context.trusted(name).entrySet().stream()
+                        .filter(one -> named.isEmpty()
+                                && one.getValue().find(generation).isPresent())
+                        .map(one -> new DeploymentKey(name, one.getKey()))
+                        .findFirst()
+                        .orElseGet(() -> shown(name)),
+                generation));
+    }
+
+    @Override
+    public CompletionStage<List<DeploymentStatus>> list() {
+        return result(() -> queries.list(key -> isIncluded(key.environment())));
+    }
+
+    private boolean isIncluded(String environment) {
+        return named.map(environment::equals).orElse(true);
+    }
+
+    @Override
+    public List<DeploymentGeneration> history(String name) {
+        return StatusView.history(queries.ledger(shown(name)));
+    }
+
+    @Override
+    public boolean isDeployed(String name) {
+        return live(context.trusted(name)).stream().anyMatch(this::isIncluded);
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> pause(String name) {
+        return execute(name, Commands::pause);
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline) {
+        return execute(name, rules -> rules.resume(ignoreOffline, Migration.Decision.NONE));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration) {
+        return execute(name, rules -> rules.resume(ignoreOffline, Migration.Decision.valueOf(migration.name())));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> rollback(String name, Optional<String> version) {
+        return rollback(
+                name, version.map(RollbackOptions.defaults()::withVersion).orElseGet(RollbackOptions::defaults));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
+        return command(() -> changed(name), key -> commands.rollback(key, options));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> verify(String name) {
+        return result(() -> queries.verify(shown(name)));
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> repair(String name) {
+        return execute(name, Commands::repair);
+    }
+
+    @Override
+    public CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles) {
+        return execute(name, rules -> rules.remove(OperatorCommands.stamp(""), deleteFiles));
+    }
+
+    private CompletionStage<DeploymentStatus> execute(String name, Function<Commands, Generation> command) {
+        return command(() -> changed(name), key -> commands.execute(key, command));
+    }
+
+    private CompletionStage<DeploymentStatus> command(
+            Supplier<DeploymentKey> deployment,
+            Function<DeploymentKey, CompletableFuture<OperatorCommands.Started>> command) {
+        return result(() -> {
+            DeploymentKey key = deployment.get();
+            return command.apply(key)
+                    .thenCompose(started -> queries.status(key, started.generation())
+                            .thenApply(status -> withNotes(status, started.notes())));
+        });
+    }
+
+    private static DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
+        return new DeploymentStatus(
+                status.name(),
+                status.generation(),
+                status.reason(),
+                status.driver(),
+                status.wave(),
+                status.waveSizes(),
+                status.members(),
+                status.unnamedOffline(),
+                status.failures(),
+                status.settled(),
+                notes,
+                status.environment());
+    }
+
+    /** Hands a result to the application, with a refused command or invalid name as an {@link OverlayException}. */
+    private static <T> CompletionStage<T> result(Supplier<CompletableFuture<T>> work) {
+        return Callbacks.handOver(CompletableFuture.completedFuture(work)
+                .thenCompose(Supplier::get)
+                .exceptionallyCompose(failure -> {
+                    Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure;
+                    return CompletableFuture.failedFuture(
+                            cause instanceof CommandRefusedException || cause instanceof IllegalArgumentException
+                                    ? new OverlayException(String.valueOf(cause.getMessage()), cause)
+                                    : cause);
+                }));
+    }
+}

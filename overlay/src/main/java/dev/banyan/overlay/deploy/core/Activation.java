@@ -1,0 +1,136 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a member through the steps of one activation: drain, switch and hook, health gate, and return to service. Part of {@link Follower}. */
+final class Activation {
+    /** A hook that is no longer needed may run this long in all, so that one that is about to finish is not ended halfway. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The time that a rollback allows for draining, which the faulty version may keep from finishing. */
+    private static final long ROLLBACK_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final Follower.Result CANCELLED =
+            new Follower.Result("the hook was ended, because the version was withdrawn", List.of());
+
+    enum Step {
+        DRAINING,
+        /** The follower decides whether the switch follows. */
+        DRAINED,
+        SWITCHING,
+        CHECKING,
+        RETURNING,
+        ENDED
+    }
+
+    final Installed target;
+
+    private final Intent intent;
+    private final Follower.Programs programs;
+    private final HealthMonitor health;
+    private final Follower.Actions actions;
+
+    private Step step = Step.DRAINED;
+    private long stepNanos;
+    private boolean cancelled;
+    private @Nullable HealthGate gate;
+    private Follower.Result result = Follower.Result.OK;
+
+    Activation(
+            Installed target,
+            Intent intent,
+            Follower.Programs programs,
+            HealthMonitor health,
+            Follower.Actions actions) {
+        this.target = target;
+        this.intent = intent;
+        this.programs = programs;
+        this.health = health;
+        this.actions = actions;
+        health.reset();
+    }
+
+    Step step() {
+        return step;
+    }
+
+    /** The result of the last step. */
+    Follower.Result result() {
+        return result;
+    }
+
+    private void enter(long nowNanos, Step next) {
+        step = next;
+        stepNanos = nowNanos;
+        cancelled = false;
+    }
+
+    void drain(long nowNanos) {
+        enter(nowNanos, Step.DRAINING);
+        actions.run(Follower.Program.BEFORE_SWITCH, target, intent);
+    }
+
+    void switchOver(long nowNanos) {
+        enter(nowNanos, Step.SWITCHING);
+        actions.activate(target, intent);
+    }
+
+    /** The hook of the current step has ended. */
+    void ran(long nowNanos, Follower.Result outcome) {
+        result = cancelled ? CANCELLED : outcome;
+        if (step == Step.DRAINING) {
+            enter(nowNanos, Step.DRAINED);
+        } else if (step == Step.RETURNING || !result.failure().isEmpty()) {
+            enter(nowNanos, Step.ENDED);
+        } else if (programs.has(Follower.Program.HEALTH_CHECK)) {
+            enter(nowNanos, Step.CHECKING);
+            gate = new HealthGate(nowNanos, intent, programs.checkThreshold());
+        } else {
+            passed(nowNanos);
+        }
+    }
+
+    void checked(long nowNanos, Follower.Result outcome) {
+        result = outcome;
+        switch (Objects.requireNonNull(gate).checked(nowNanos, outcome.failure().isEmpty())) {
+            case HEALTHY -> passed(nowNanos);
+            case FAILED -> enter(nowNanos, Step.ENDED);
+            case PENDING -> {}
+        }
+    }
+
+    private void passed(long nowNanos) {
+        if (programs.has(Follower.Program.AFTER_HEALTHY)) {
+            enter(nowNanos, Step.RETURNING);
+            actions.run(Follower.Program.AFTER_HEALTHY, target, intent);
+        } else {
+            enter(nowNanos, Step.ENDED);
+        }
+    }
+
+    /**
+     * Starts a health check or ends a hook if that is due, and returns when it is.
+     *
+     * @param isWithdrawn whether the member is to leave this version
+     * @param isUrgent whether no hook that delays a switch is waited for
+     */
+    long poll(long nowNanos, boolean isWithdrawn, boolean isUrgent) {
+        if (step == Step.CHECKING) {
+            return health.poll(nowNanos, target, intent, true);
+        }
+        if (cancelled || !(isWithdrawn || (step == Step.DRAINING && target.rollback()))) {
+            return TreeProtocol.NEVER;
+        }
+        long dueNanos = stepNanos + (isWithdrawn ? GRACE_NANOS : ROLLBACK_DRAIN_NANOS);
+        if (!isUrgent && nowNanos < dueNanos) {
+            return dueNanos;
+        }
+        cancelled = true;
+        actions.cancel();
+        return TreeProtocol.NEVER;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A version and the members that it is deployed to.
+ *
+ * @param fingerprint equal for versions that differ only in their file times; empty if an earlier release has deployed it
+ * @param except selectors of the members from which a rollback has withdrawn it
+ */
+public record Assignment(String selector, Content content, String fingerprint, List<String> except) {
+    /** The maximum number of exceptions. */
+    public static final int EXCEPTIONS_MAX = 32;
+
+    public Assignment {
+        except = List.copyOf(except);
+    }
+
+    /** An assignment without exceptions. */
+    public static Assignment of(String selector, Content content, String fingerprint) {
+        return new Assignment(selector, content, fingerprint, List.of());
+    }
+
+    /** @param matches whether a selector matches the member */
+    boolean appliesTo(Predicate<String> matches) {
+        return matches.test(selector) && except.stream().noneMatch(matches);
+    }
+
+    /** Whether it applies to every member that a selector can match. */
+    boolean covers(String scope) {
+        return Selectors.implies(scope, selector) && except.stream().allMatch(one -> Selectors.contradict(one, scope));
+    }
+
+    boolean hasSameBytes(Assignment other) {
+        return content.version().equals(other.content.version())
+                || (!fingerprint.isEmpty() && fingerprint.equals(other.fingerprint));
+    }
+
+    /** The assignment for the members outside a scope; empty if there can be none. */
+    Optional<Assignment> withdrawnFrom(String scope) {
+        if (Selectors.contradict(selector, scope) || except.stream().anyMatch(one -> Selectors.implies(scope, one))) {
+            return Optional.of(this);
+        }
+        return Selectors.implies(selector, scope) || except.size() == EXCEPTIONS_MAX
+                ? Optional.empty()
+                : Optional.of(new Assignment(
+                        selector,
+                        content,
+                        fingerprint,
+                        Stream.concat(except.stream(), Stream.of(scope)).toList()));
+    }
+}

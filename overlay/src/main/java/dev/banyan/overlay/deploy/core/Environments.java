@@ -1,0 +1,39 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The environments of one name, as one member sees them. Immutable.
+ *
+ * @param ledgers by environment; the default environment has the empty name
+ * @param matches whether a selector matches the member
+ */
+public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
+    /** How operators name the default environment. */
+    public static final String DEFAULT = "default";
+
+    /** The name has never been deployed. */
+    public static final Environments NONE = new Environments(new TreeMap<>(), selector -> false);
+
+    /** An environment as messages show it. */
+    public static String text(String environment) {
+        return environment.isEmpty() ? DEFAULT : environment;
+    }
+
+    public Ledger ledger(String environment) {
+        return ledgers.getOrDefault(environment, Ledger.EMPTY);
+    }
+
+    /** The environments that select the member, or would after an abort. */
+    public List<String> selecting() {
+        return ledgers.keySet().stream()
+                .filter(environment -> ledger(environment)
+                        .live()
+                        .filter(head -> matches.test(head.selector()) || matches.test(head.lastStableSelector()))
+                        .isPresent())
+                .toList();
+    }
+}

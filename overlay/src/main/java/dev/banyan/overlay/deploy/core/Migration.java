@@ -1,0 +1,53 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. The member is chosen with the
+ * command, so that all drivers agree on it.
+ *
+ * @param member empty while no target is known to have the hook
+ * @param run raised when an operator has it run again
+ */
+public record Migration(State state, String member, int run) {
+    /** The state of a rollout that an earlier release drives. */
+    public static final Migration UNSUPPORTED = new Migration(State.UNSUPPORTED, "", 0);
+
+    /** The states. The names are part of the stored format. */
+    public enum State {
+        UNSUPPORTED,
+        PLANNED,
+        RUNNING,
+        /** It has succeeded, has been skipped, or is not needed. */
+        DONE,
+        FAILED,
+        /** It may or may not have taken effect. */
+        UNKNOWN
+    }
+
+    /** An operator's decision about a migration that has failed or whose outcome is unknown. */
+    public enum Decision {
+        NONE,
+        RETRY,
+        SKIP
+    }
+
+    Migration in(State next) {
+        return new Migration(next, member, run);
+    }
+
+    /** Chooses among the targets that have the hook. The member is kept if it responds or no other does, so that successive migrations do not overlap. */
+    Migration planned(Survey survey, Targets targets, int nextRun) {
+        List<String> able = survey.targets().entrySet().stream()
+                .filter(target -> target.getValue().is(Report.Flag.MIGRATES))
+                .map(Map.Entry::getKey)
+                .toList();
+        boolean isOffline =
+                targets.missed().containsKey(member) && !survey.reports().containsKey(member);
+        return new Migration(
+                State.PLANNED,
+                able.contains(member) ? member : able.stream().findFirst().orElse(isOffline ? member : ""),
+                nextRun);
+    }
+}

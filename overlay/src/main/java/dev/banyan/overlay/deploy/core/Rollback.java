@@ -1,0 +1,145 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Decides which members a rollback applies to, and to which versions they return.
+ *
+ * @param name of the deployment
+ * @param survey relative to the head
+ */
+public record Rollback(String name, Ledger ledger, Generation head, Survey survey, Request request) {
+    /**
+     * The options of a rollback.
+     *
+     * @param version the beginning of a version ID; empty for each member's previous version
+     * @param scope the selector of an earlier deployment; empty for that of the current one
+     * @param immediate whether all members switch at once
+     */
+    public record Request(Optional<String> version, Optional<String> scope, boolean immediate) {
+        /** Undoes the last deployment, in batches. */
+        public static final Request PREVIOUS = new Request(Optional.empty(), Optional.empty(), false);
+    }
+
+    /**
+     * The decision.
+     *
+     * @param stable the stable versions afterwards
+     * @param target the main one among them, whose selector applies afterwards
+     * @param continues whether the head already has this effect
+     */
+    record Plan(StableVersions stable, String scope, Assignment target, boolean continues) {
+        /** The version to which a further rollback returns. */
+        Optional<Assignment> earlier() {
+            return stable.without(target, target.selector()).first(one -> one.covers(target.selector()));
+        }
+    }
+
+    Plan plan() {
+        StableVersions stable = ledger.stable();
+        boolean isAboutHead = request.scope()
+                .map(scope -> Selectors.same(scope, head.intent().scope()) || Selectors.same(scope, head.selector()))
+                .orElse(true);
+        if (!isAboutHead && !head.phase().isFinal()) {
+            throw new CommandRefusedException(name + " is being rolled out to " + Selectors.text(head.selector())
+                    + "; roll that back first, without --where");
+        }
+        boolean continues = head.reverts() && isAboutHead && isUnfinished();
+        String scope = request.scope().orElse(continues ? head.intent().scope() : head.selector());
+        if (request.version().isPresent()) {
+            return toVersion(stable, scope, request.version().get());
+        }
+        if (continues || !head.phase().isFinal()) {
+            Content content = head.lastStable().orElseThrow(() -> noEarlierVersion(scope));
+            String fingerprint = stable.first(one -> one.content().equals(content))
+                    .map(Assignment::fingerprint)
+                    .orElse("");
+            return new Plan(
+                    stable,
+                    head.intent().scope(),
+                    Assignment.of(head.lastStableSelector(), content, fingerprint),
+                    continues);
+        }
+        if (head.phase() == Progress.Phase.ABORTED
+                && isAboutHead
+                && head.lastStable().isPresent()) {
+            throw new CommandRefusedException("the last deployment of " + name
+                    + " has already been rolled back; to go further back, choose a version from "
+                    + "'banyan deployments history' with --version-id");
+        }
+        Assignment undone = stable.first(one -> survey.concerns(one, scope)).orElseThrow(() -> noEarlierVersion(scope));
+        String members = Selectors.both(undone.selector(), scope);
+        StableVersions next = stable.without(undone, members);
+        return new Plan(
+                next, members, main(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
+    }
+
+    /** Whether the head, which reverts, has not had its effect everywhere. Repeating the command must then not go further back. */
+    private boolean isUnfinished() {
+        Collection<Report> reports = survey.targets().values();
+        int known = head.progress().targets().updated(survey).known();
+        return reports.isEmpty()
+                || !head.intent().strategy().gate().isReachable(reports.size(), known)
+                || reports.stream()
+                        .anyMatch(report -> report.is(Report.Flag.STRANDED)
+                                || !(report.state().hasPassed() || report.state() == Report.State.UNCHANGED));
+    }
+
+    private Optional<Assignment> main(StableVersions stable, String scope, Predicate<Assignment> eligible) {
+        Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.concerns(one, scope));
+        // The selector must go on matching the members that the newest one does not apply to.
+        return newest.filter(one -> survey.targets().keySet().stream()
+                        .allMatch(member -> !survey.matches().test(member, scope)
+                                || one.appliesTo(selector -> survey.matches().test(member, selector))))
+                .or(() -> stable.first(one -> eligible.test(one) && one.covers(scope)))
+                .or(() -> newest);
+    }
+
+    private Plan toVersion(StableVersions stable, String scope, String digits) {
+        List<Assignment> deployed = find(name, ledger, digits);
+        Content content = deployed.get(0).content();
+        StableVersions next = stable;
+        Set<String> selectors = new TreeSet<>();
+        for (Assignment one : deployed) {
+            if (survey.concerns(one, scope) && selectors.add(one.selector())) {
+                next = next.returnedTo(one, scope);
+            }
+        }
+        Assignment target = main(next, scope, one -> one.content().version().equals(content.version()))
+                .orElseThrow(() -> new CommandRefusedException("version " + digits + " of " + name + " was deployed to "
+                        + Selectors.text(deployed.get(0).selector()) + ", not to " + Selectors.text(scope)
+                        + "; roll those members back with --where, or deploy it"));
+        return new Plan(
+                next,
+                scope,
+                target,
+                next.equals(stable) && head.intent().desired().equals(target.content()));
+    }
+
+    /** The assignments of the one version that was stable and whose ID begins with these digits, the newest first. */
+    static List<Assignment> find(String name, Ledger ledger, String digits) {
+        String prefix = digits.strip().toLowerCase(Locale.ROOT);
+        List<Assignment> matching = ledger.everStable()
+                .filter(one -> !prefix.isEmpty() && one.content().version().startsWith(prefix))
+                .toList();
+        long versions =
+                matching.stream().map(one -> one.content().version()).distinct().count();
+        if (versions != 1) {
+            throw new CommandRefusedException((versions == 0 ? "no stable version" : "more than one version") + " of "
+                    + name + " starts with '" + digits + "'; 'banyan deployments history' lists the versions");
+        }
+        return matching;
+    }
+
+    private CommandRefusedException noEarlierVersion(String scope) {
+        return new CommandRefusedException(
+                name + " has no earlier stable version with other content" + (scope.isEmpty() ? "" : " for " + scope)
+                        + "; deploy one, or end the deployment with 'banyan deployments remove', after which 'banyan rollback' applies to sent versions");
+    }
+}

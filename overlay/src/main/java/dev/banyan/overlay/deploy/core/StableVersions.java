@@ -1,0 +1,93 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The deployments that have succeeded and have not been rolled back. A member's stable version is the first one that applies to it. Immutable.
+ *
+ * @param assignments the newest first
+ */
+public record StableVersions(List<Assignment> assignments) {
+    /** No deployment has succeeded. */
+    public static final StableVersions NONE = new StableVersions(List.of());
+
+    /** The maximum number of assignments. */
+    public static final int SIZE_MAX = 32;
+
+    public StableVersions {
+        assignments = List.copyOf(assignments);
+    }
+
+    /** The stable version of a member. */
+    Optional<Content> of(Predicate<String> matches) {
+        return first(one -> one.appliesTo(matches)).map(Assignment::content);
+    }
+
+    Optional<Assignment> first(Predicate<Assignment> condition) {
+        return assignments.stream().filter(condition).findFirst();
+    }
+
+    /** Adds a deployment. At the limit, the selector with the most versions loses its oldest, so that frequent deployments do not displace rare ones. */
+    StableVersions with(Assignment deployed) {
+        List<Assignment> next = new ArrayList<>(assignments);
+        if (next.isEmpty() || !next.get(0).equals(deployed)) {
+            next.add(0, deployed);
+        }
+        if (next.size() > SIZE_MAX) {
+            Map<String, Integer> counts = new TreeMap<>();
+            List<Integer> depths = new ArrayList<>();
+            next.forEach(one -> depths.add(counts.merge(one.selector(), 1, Integer::sum)));
+            next.remove(depths.lastIndexOf(Collections.max(depths)));
+        }
+        return new StableVersions(next);
+    }
+
+    /** Withdraws a deployment from the members of a scope, together with the preceding ones that have the same bytes. */
+    StableVersions without(Assignment undone, String scope) {
+        return withdraw(scope, undone::hasSameBytes, indexOf(one -> one.covers(scope) && !one.hasSameBytes(undone)));
+    }
+
+    /** Makes a version the stable one of the members of a scope that it was deployed to, and withdraws the later ones from them. */
+    StableVersions returnedTo(Assignment target, String scope) {
+        String members = Selectors.both(target.selector(), scope);
+        int index = indexOf(one -> one.content().equals(target.content()) && one.covers(members));
+        return index < assignments.size()
+                ? withdraw(members, one -> !one.content().equals(target.content()), index)
+                : with(Assignment.of(members, target.content(), target.fingerprint()));
+    }
+
+    private int indexOf(Predicate<Assignment> condition) {
+        return (int) assignments.stream().takeWhile(condition.negate()).count();
+    }
+
+    private StableVersions withdraw(String scope, Predicate<Assignment> which, int endIndex) {
+        return new StableVersions(Stream.concat(
+                        assignments.stream()
+                                .limit(endIndex)
+                                .flatMap(one -> which.test(one) ? one.withdrawnFrom(scope).stream() : Stream.of(one)),
+                        assignments.stream().skip(endIndex))
+                .toList());
+    }
+
+    /** For each selector, that many of the newest versions with different bytes. */
+    Stream<Content> newest(int count) {
+        Map<String, List<Assignment>> bySelector = new TreeMap<>();
+        for (Assignment one : assignments) {
+            List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), selector -> new ArrayList<>());
+            // Members from which one has been withdrawn need the next.
+            List<Assignment> whole =
+                    kept.stream().filter(other -> other.except().isEmpty()).toList();
+            if (whole.size() < count && whole.stream().noneMatch(one::hasSameBytes)) {
+                kept.add(one);
+            }
+        }
+        return bySelector.values().stream().flatMap(List::stream).map(Assignment::content);
+    }
+}

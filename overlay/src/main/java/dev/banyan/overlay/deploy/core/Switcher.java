@@ -1,0 +1,369 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a member switches to the version of its {@link Goal}, and records the outcome. Part of {@link Follower}. */
+final class Switcher {
+    /** After a rollout, a failed member tries again this often, with doubling delays. */
+    private static final int RETRIES_MAX = 5;
+
+    private static final long FIRST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * The collaborators.
+     *
+     * @param save stores an activation before it returns
+     * @param history finds a generation of the followed ledger by its ID
+     */
+    record Wiring(
+            String self,
+            Follower.Programs programs,
+            Staging staging,
+            Follower.Actions actions,
+            Consumer<Installed> save,
+            Function<String, Optional<Generation>> history) {}
+
+    final HealthMonitor health;
+    final PermitClient permit;
+
+    private final Wiring wiring;
+    private final Staging staging;
+
+    private Optional<Installed> installed;
+    private @Nullable Activation activation;
+
+    /** The activation under the current token that has failed before its switch. */
+    private Optional<Installed> refused = Optional.empty();
+
+    /** The last goal; null before the first. */
+    private @Nullable Goal goal;
+
+    private int retries;
+    private long retryNanos;
+
+    Switcher(long nowNanos, Wiring wiring, Optional<Installed> stored) {
+        this.wiring = wiring;
+        this.staging = wiring.staging();
+        this.installed = stored;
+        this.health = new HealthMonitor(wiring.programs(), wiring.actions());
+        this.permit = new PermitClient(wiring.actions()::permit);
+        this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
+    }
+
+    Optional<Installed> installed() {
+        return installed;
+    }
+
+    Optional<Installed> refused() {
+        return refused;
+    }
+
+    boolean isActivating() {
+        return activation != null;
+    }
+
+    boolean isSwitching() {
+        return activation != null && activation.step() == Activation.Step.SWITCHING;
+    }
+
+    /** Whether the member is activating the version of a superseded rollout. Its hook may hang, so the new rollout must not wait for it. */
+    boolean isSuperseded(Goal to) {
+        return activation != null
+                && to.isRollout()
+                && !to.admitted()
+                && !isAmong(activation.target.content(), to.target(), to.stable());
+    }
+
+    private static boolean isAmong(Content content, Optional<Content> one, Optional<Content> other) {
+        return one.equals(Optional.of(content)) || other.equals(Optional.of(content));
+    }
+
+    private boolean hasOutcome(Installed.Outcome outcome) {
+        return installed.filter(last -> last.outcome() == outcome).isPresent();
+    }
+
+    boolean isDown() {
+        return installed.isPresent()
+                && (!hasOutcome(Installed.Outcome.HEALTHY) || health.outage().isPresent());
+    }
+
+    boolean isSuspect() {
+        return activation == null && hasOutcome(Installed.Outcome.HEALTHY) && health.isSuspect();
+    }
+
+    void forget() {
+        installed = Optional.empty();
+        health.reset();
+    }
+
+    private void save(Installed next) {
+        installed = Optional.of(next);
+        wiring.save().accept(next);
+    }
+
+    void ran(long nowNanos, Follower.Result result) {
+        if (isSwitching()) {
+            staging.switched();
+        }
+        Objects.requireNonNull(activation).ran(nowNanos, result);
+        finishIfEnded(nowNanos, activation);
+    }
+
+    void checked(long nowNanos, long number, Follower.Result result) {
+        if (!health.checked(nowNanos, number, result)) {
+            return;
+        }
+        if (activation != null) {
+            activation.checked(nowNanos, result);
+            finishIfEnded(nowNanos, activation);
+        } else if (goal != null && goal.isRollout() && health.outage().isPresent() && hasPassed(goal)) {
+            // Stored, so that the outage counts even if it ends before a driver has seen it.
+            finish(nowNanos, new Follower.Result("became unhealthy: " + result.failure(), result.output()));
+        }
+    }
+
+    private boolean hasPassed(Goal to) {
+        return installed
+                .filter(last -> last.token().equals(to.token())
+                        && last.is(to.head().intent().desired(), Installed.Outcome.HEALTHY))
+                .isPresent();
+    }
+
+    private void finishIfEnded(long nowNanos, Activation running) {
+        if (running.step() == Activation.Step.ENDED) {
+            activation = null;
+            finish(nowNanos, running.result());
+        }
+    }
+
+    private void finish(long nowNanos, Follower.Result result) {
+        boolean isHealthy = result.failure().isEmpty();
+        save(installed
+                .orElseThrow()
+                .ended(
+                        isHealthy ? Installed.Outcome.HEALTHY : Installed.Outcome.FAILED,
+                        result.failure(),
+                        result.output()));
+        if (isHealthy && refused.isEmpty()) {
+            permit.release();
+        } else {
+            failed(nowNanos);
+        }
+    }
+
+    private void failed(long nowNanos) {
+        retryNanos = nowNanos + (FIRST_RETRY_NANOS << retries);
+        permit.failed(nowNanos);
+    }
+
+    /** Takes the steps that are due, and returns when the next one is. */
+    long reconcile(long nowNanos, Goal to) {
+        if (goal == null || !goal.token().equals(to.token())) {
+            retries = 0;
+            refused = Optional.empty();
+            health.expire();
+            if (permit.isFailed()) {
+                permit.release();
+            }
+        }
+        goal = to;
+        if (activation != null) {
+            proceed(
+                    nowNanos,
+                    activation,
+                    to.run(),
+                    isWithdrawn(activation, to) && to.run().isPresent());
+        }
+        long wakeNanos = activation == null ? advance(nowNanos, to) : TreeProtocol.NEVER;
+        Intent intent = to.head().intent();
+        if (activation != null) {
+            wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), intent.isImmediate());
+        } else if (hasOutcome(Installed.Outcome.HEALTHY)) {
+            wakeNanos = Math.min(
+                    wakeNanos, health.poll(nowNanos, installed.orElseThrow(), intent, to.isRollout() || !hasRun(to)));
+        }
+        return Math.min(wakeNanos, permit.poll(nowNanos));
+    }
+
+    private boolean hasRun(Goal to) {
+        return to.run().isEmpty() || to.run().equals(installed.map(Installed::content));
+    }
+
+    /** Without a goal, completes the activation in progress, so that the member does not stay drained. */
+    long windDown(long nowNanos, boolean isDeleted) {
+        permit.release();
+        if (activation == null) {
+            health.reset();
+            return TreeProtocol.NEVER;
+        }
+        proceed(nowNanos, activation, Optional.empty(), isDeleted);
+        if (activation == null && !isDeleted && hasOutcome(Installed.Outcome.PENDING)) {
+            begin(installed.orElseThrow(), Objects.requireNonNull(goal)).switchOver(nowNanos);
+        }
+        return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
+    }
+
+    /** Whether the member is to leave the version that it is activating, and can. */
+    private boolean isWithdrawn(Activation running, Goal to) {
+        return refused.isEmpty()
+                && !isAmong(running.target.content(), to.run(), to.stable())
+                && to.run().map(run -> staging.has(to, run, installed)).orElse(to.reverts());
+    }
+
+    /** Switches after the drain, or gives up an activation between its hooks. */
+    private void proceed(long nowNanos, Activation running, Optional<Content> wanted, boolean isReplaced) {
+        if (running.step() == Activation.Step.CHECKING && isReplaced) {
+            activation = null;
+            health.reset();
+        } else if (running.step() == Activation.Step.DRAINED) {
+            Follower.Result drain = running.result();
+            if (!wanted.equals(Optional.of(running.target.content()))) {
+                activation = null;
+            } else if (drain.failure().isEmpty() || running.target.rollback()) {
+                save(running.target);
+                running.switchOver(nowNanos);
+            } else {
+                activation = null;
+                refused = Optional.of(running.target.ended(Installed.Outcome.FAILED, drain.failure(), drain.output()));
+                failed(nowNanos);
+            }
+        }
+    }
+
+    private long advance(long nowNanos, Goal to) {
+        Content run = to.run().orElse(null);
+        refused = refused.filter(known -> isAmong(known.content(), to.run(), to.target()));
+        Installed last = refused.filter(known -> known.content().equals(run))
+                .or(() -> installed.filter(known -> known.content().equals(run)))
+                .orElse(null);
+        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null)) {
+            // After a restart, or a drain that no switch has followed.
+            begin(installed.orElseThrow(), to).switchOver(nowNanos);
+            return TreeProtocol.NEVER;
+        }
+        boolean mayRetry =
+                last != null && last.outcome() == Installed.Outcome.FAILED && !to.isRollout() && retries < RETRIES_MAX;
+        boolean isRetry = mayRetry && nowNanos >= retryNanos;
+        boolean isStaged = run != null && staging.has(to, run, installed);
+        if (run != null && isStaged && (last == null || isRetry || isOutdated(to, last))) {
+            if (mayStart(nowNanos, to, isRetry)) {
+                retries += isRetry ? 1 : 0;
+                start(nowNanos, to, run);
+            }
+            return TreeProtocol.NEVER;
+        }
+        if (!permit.isFailed()) {
+            permit.release();
+        }
+        if (last != null
+                && last.outcome() == Installed.Outcome.HEALTHY
+                && !last.token().equals(to.token())
+                && to.target().equals(to.run())
+                && isStaged
+                && isLinked(last)
+                && !health.isSuspect()
+                && !(to.isRollout() && isDown())) {
+            save(last.confirmed(to));
+        }
+        return mayRetry && !isRetry ? retryNanos : TreeProtocol.NEVER;
+    }
+
+    /** Whether the right version has to be activated again, because it failed, was replaced or is unhealthy. Only a command causes that. */
+    private boolean isOutdated(Goal to, Installed last) {
+        boolean restarts = (to.admitted() || to.head().progress().repairs()) && isDown() && !health.isSuspect();
+        return (to.admitted() || !to.isRollout())
+                && !last.token().equals(to.token())
+                && (last.outcome() == Installed.Outcome.FAILED || !isLinked(last) || restarts);
+    }
+
+    private boolean isLinked(Installed last) {
+        return staging.inspection(last.content()).filter(Inspection::isCurrent).isPresent();
+    }
+
+    private boolean mayStart(long nowNanos, Goal to, boolean isRetry) {
+        Generation head = to.head();
+        int limit = head.progress().waves().limit();
+        if (to.admitted() || limit == 0 || isDown() || head.intent().isImmediate()) {
+            if (!isRetry) {
+                permit.release();
+            }
+            return true;
+        }
+        if (permit.isFailed()) {
+            permit.release();
+        }
+        // Failures stop only members that have something to lose, and never a rollback.
+        boolean isNew = installed.isEmpty()
+                && to.run()
+                        .flatMap(staging::inspection)
+                        .flatMap(Inspection::sent)
+                        .isEmpty();
+        int maxFailures = isNew || to.reverts()
+                ? Integer.MAX_VALUE
+                : head.intent().strategy().gate().maxFailures();
+        return permit.acquire(
+                nowNanos,
+                new Permits.Request(
+                        to.token() + (isNew ? "/new" : ""), wiring.self(), Permits.Use.WAITING, limit, maxFailures));
+    }
+
+    private void start(long nowNanos, Goal to, Content content) {
+        Inspection found = staging.inspection(content).orElseThrow();
+        Optional<Installed> before = installed.or(() -> found.sent().map(Installed::ofSent));
+        boolean adopts =
+                installed.isEmpty() && found.isCurrent() && found.sent().equals(Optional.of(content));
+        // Derived from the previous run, so that it differs from all earlier ones, also across restarts.
+        String run = adopts
+                ? ""
+                : Sha256.hex(to.token()
+                        + content.version()
+                        + installed.map(Installed::run).orElse(""));
+        Installed next = new Installed(
+                content,
+                to.token(),
+                to.head().id(),
+                run,
+                Installed.Outcome.PENDING,
+                "",
+                List.of(),
+                before.filter(last -> to.stable().isEmpty()).flatMap(this::beforeDeployment),
+                before.map(last -> last.content().equals(content) && last.outcome() == Installed.Outcome.FAILED
+                                ? last.previous()
+                                : last.content().version())
+                        .orElse(""),
+                to.reverts() && installed.isPresent());
+        boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
+                && !adopts
+                && !(next.rollback() && (isDown() || to.head().intent().isImmediate()));
+        refused = Optional.empty();
+        if (drains) {
+            before.filter(last -> last.outcome() == Installed.Outcome.HEALTHY)
+                    .ifPresent(last -> save(last.drained(next.sent())));
+            begin(next, to).drain(nowNanos);
+        } else {
+            save(next);
+            begin(next, to).switchOver(nowNanos);
+        }
+    }
+
+    /** The version that ran before this deployment: a sent one, or one from another environment or an earlier cluster. */
+    private Optional<Content> beforeDeployment(Installed last) {
+        return last.outcome() == Installed.Outcome.HEALTHY
+                        && wiring.history().apply(last.generation()).isEmpty()
+                ? Optional.of(last.content())
+                : last.sent();
+    }
+
+    private Activation begin(Installed next, Goal to) {
+        activation = new Activation(next, to.head().intent(), wiring.programs(), health, wiring.actions());
+        return activation;
+    }
+}
