@@ -1,5 +1,8 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.core.Sharing;
+import dev.banyan.overlay.deploy.core.StableVersions;
+import dev.banyan.overlay.deploy.core.Assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,7 +106,7 @@ class LedgerCodecTest {
         return new LedgerCodec.Entry("main", new DeploymentKey("shop", ""), ledger, List.of());
     }
 
-    private static LedgerCodec.Entry entry(int generations, int targets) {
+    static LedgerCodec.Entry entry(int generations, int targets) {
         return entry(new Ledger(IntStream.rangeClosed(1, generations)
                 .mapToObj(number -> generation(number, content("v" + number, "logs"), targets))
                 .toList()));
@@ -114,7 +117,35 @@ class LedgerCodecTest {
         assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode(STORED))).isEqualTo(entry(1, 2));
     }
 
-    @Test
+    /** Has every field of format 2, and a generation without them. */
+private static LedgerCodec.Entry extended() {
+Generation plain = generation(2, content("v2", "logs"), 3);
+Progress progress = plain.progress();
+Intent.Details details = new Intent.Details(new StableVersions(List.of(new Assignment("role=web", content("v1"), "f1", List.of("zone=a")))), "f2", "role=web", true, new Sharing(List.of("logs"), List.of("cache")));
+Generation head = new Generation(plain.intent().with(STRATEGY.withBake(Duration.ofMinutes(5)), details),
+progress.with(new Migration(Migration.State.RUNNING, "web-1", 1)).with(progress.targets().withSwitched(List.of(progress.targets().missed().lastKey()))));
+return new LedgerCodec.Entry("main", new DeploymentKey("shop", "live"), entry(1, 0).ledger().with(head),
+List.of(new Tombstone("main", new DeploymentKey("preview", ""), 2, "0123456789abcdef", true, "build-1", 1, "role=web")));
+}
+
+@Test
+void aStoredRecordOfFormatTwoIsReadWhole() {
+assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode("""
+                AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAKjeJzVVUtPFEEQnl1YwGAi0ZO39S6x348DZg+gMTELQTl4sx9V7MSVIYBAPHk08eif
+                8V9w8AfohcT4D7zZze7AzmDiwQtW0unqrsd8Vf1VpiiK+beu3CuK4tbhqNp/NC6PIR26xUTyvkKawtLdwvrG1vPNV0lb9O/KcVyl
+                RdH5dHY+ykG9J+VpP3stHVRjWDsBn/QBeiJi8MpqAiLwSI3mESTFKJ0kUXsvlOfccEq5IkwpGbgkEATxEq0lOYeUhkGK9SJ6BWi4
+                sshdkIyiTaGamCgis4x65Ci5ReliZFFaIQzXFCZFzf2YVld00pofV7uHU33APQambAoAVMIyZsA6LbzzhCARDDBYmgCHoNADcOp4
+                QmRIFIwbg/kDA5q+a3kyCmtYjNSpFINRS0dNtABWCm45sSIYHiIEiUKD5EpaEFJp3waZ5W7dyYdHJRys7VbjOFNClvtTZflLfXPv
+                42T/+bp+zNrCWrHdq3esTYt5be8Mh8+GT1veF+7d1mUvrdvfzj48sOdfH5/+IoOGZS7DKVclQgCvFGIwCrmZrSGZlTfKM80RucAA
+                1DbNUWgugTumJFAFAG1cU72X2pT5eIn1ztEI+qOqetNHV44hTv2W9qr+kfPj2Txtruc0f+d69mpw/SbS6BrXCdMkOhFdGiAqkBOf
+                XkdqY5zRLs2jSVhTBVrFNJ2gMHkLryj6IFCCvQBpGE/oJYWgfLDGoQNOnKcWEt6oqcg1RCMwRml0muMEW1rPbRpcQ7Rpg8zyX3C9
+                fbqSf6Fgt76/6WS6AIt0CnfhfbUHa27SkfnP34vmUHax8TPoFNfJ2AsujKD5Do0mdqYpl3eGL3a2tja3X26s/6Hx9c9scf8Ajks4
+                menrCqGM52KMdT7ViNn/aqIvU1zi/A1VY0zF
+                """))).isEqualTo(extended());
+assertThat(LedgerCodec.decode(LedgerCodec.encode(extended()))).isEqualTo(extended());
+}
+
+@Test
     void aFullHistorySurvivesEncoding() {
         assertThat(LedgerCodec.decode(LedgerCodec.encode(entry(20, 100)))).isEqualTo(entry(20, 100));
     }
@@ -142,7 +173,7 @@ class LedgerCodecTest {
 
     @Test
     void damagedFieldsAreDecodedOrRejectedButCauseNoOtherFailure() throws IOException {
-        FieldReader outer = new FieldReader(LedgerCodec.encode(entry(2, 3)));
+        FieldReader outer = new FieldReader(LedgerCodec.encode(extended()));
         String format = outer.text();
         byte[] fields = new InflaterInputStream(new ByteArrayInputStream(outer.bytes())).readAllBytes();
         Random random = new Random(1);

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.hook;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.util.ArrayList;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -278,4 +281,37 @@ class HooksTest {
         assertThat(result(first).output()).containsExactly("another version arrived before the hook could run");
         assertThat(goodVersions).containsExactly("second");
     }
+
+private CompletableFuture<HookRun> deployed(Invocation invocation) throws IOException {
+CompletableFuture<HookRun> end = new CompletableFuture<>();
+hooks.runDeployed("run", invocation, Files.createDirectories(invocation.target), end::complete);
+return end;
+}
+
+@Test
+void theHookOfADeploymentRunsEvenIfItCannotBeRecorded() throws Exception {
+Files.createFile(target("notes"));
+begin(SOON, "echo $BANYAN_ROLLBACK");
+
+assertThat(deployed(new Invocation("build", target("shop"), "1", Map.of("BANYAN_ROLLBACK", "true")))).succeedsWithin(SOON).isEqualTo(HookRun.ended(0, List.of("true")));
+}
+
+@Test
+void hooksThatHangDelayNoOtherDeploymentAndEndWhenTheyAreCancelled() throws Exception {
+begin(SOON.multipliedBy(2), "trap '' TERM; env -i sleep 600 & echo $! >$BANYAN_PATH.pid; wait");
+Map<Invocation, CompletableFuture<HookRun>> runs = new HashMap<>();
+List<ProcessHandle> children = new ArrayList<>();
+for (int number = 0; number < 6; number++) {
+String name = "app-" + number;
+Invocation invocation = new Invocation("build", target(name), "1", Map.of());
+runs.put(invocation, deployed(invocation));
+String pid = await().until(() -> read(name + ".pid"), text -> text.endsWith("\n"));
+children.add(ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow());
+}
+
+runs.keySet().forEach(Invocation::cancel);
+
+runs.values().forEach(run -> assertThat(run).succeedsWithin(SOON).matches(result -> !result.worked()));
+assertThat(children).allMatch(child -> child.info().command().isEmpty());
+}
 }
