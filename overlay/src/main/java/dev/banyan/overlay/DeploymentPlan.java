@@ -1,7 +1,7 @@
 package dev.banyan.overlay;
 
+import java.util.Optional;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The result of a dry run of a deployment.
@@ -13,7 +13,6 @@ import java.util.Objects;
  * @param offline known targets that do not respond, and would catch up later
  * @param refusing members that match the selector but do not follow this node
  * @param notes warnings about the content and the targets
- * @param selectorChange the note that names the members that a changed selector adds and drops; empty if the selector does not change
  */
 public record DeploymentPlan(
         String name,
@@ -23,22 +22,9 @@ public record DeploymentPlan(
         List<String> lacking,
         List<String> offline,
         List<String> refusing,
-        List<String> notes,
-        String selectorChange) {
-    public DeploymentPlan {
-        selectorChange = Objects.requireNonNullElse(selectorChange, "");
-    }
-
-    /** Creates a plan that does not change the selector. */
-    public DeploymentPlan(
-            String name,
-            String version,
-            long contentBytes,
-            List<List<String>> waves,
-            List<String> lacking,
-            List<String> offline,
-            List<String> refusing,
-            List<String> notes) {
-        this(name, version, contentBytes, waves, lacking, offline, refusing, notes, "");
-    }
+        List<String> notes) {
+/** Returns the note that names the members that a changed selector adds and drops; empty if the selector does not change. */
+public Optional<String> selectorChange() {
+return notes.stream().filter(note -> note.startsWith("the selector of ")).findFirst();
+}
 }

@@ -5,6 +5,8 @@ import java.util.List;
 /**
  * The state of a deployment and its targets.
  *
+ * @param name followed by a slash and the environment, unless that is the default one: {@code shop/live}. The methods of {@link Deployments} for existing
+ *     deployments accept this form
  * @param reason why the rollout is paused, has stopped, or starts no wave; otherwise empty
  * @param driver the node that last changed the rollout
  * @param wave the number of waves that have started
@@ -14,7 +16,6 @@ import java.util.List;
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
  * @param notes warnings about the content and the targets; only in the result of a command
- * @param environment empty for the default environment
  */
 public record DeploymentStatus(
         String name,
@@ -27,8 +28,7 @@ public record DeploymentStatus(
         int unnamedOffline,
         List<Failure> failures,
         boolean settled,
-        List<String> notes,
-        String environment) {
+        List<String> notes) {
     public DeploymentStatus {
         waveSizes = List.copyOf(waveSizes);
         members = List.copyOf(members);
@@ -36,23 +36,17 @@ public record DeploymentStatus(
         notes = List.copyOf(notes);
     }
 
-    /** Creates a status in the default environment. */
-    public DeploymentStatus(
-            String name,
-            DeploymentGeneration generation,
-            String reason,
-            String driver,
-            int wave,
-            List<Integer> waveSizes,
-            List<Member> members,
-            int unnamedOffline,
-            List<Failure> failures,
-            boolean settled,
-            List<String> notes) {
-        this(name, generation, reason, driver, wave, waveSizes, members, unnamedOffline, failures, settled, notes, "");
-    }
+    /** Returns the name without the environment, as members store it. */
+public String plainName() {
+return name.split("/", 2)[0];
+}
 
-    /** The states of a member. */
+/** Returns the environment; empty for the default one. */
+public String environment() {
+return name.contains("/") ? name.split("/", 2)[1] : "";
+}
+
+/** The states of a member. */
     public enum MemberState {
         /** The member runs the version and has passed its health gate. */
         CURRENT,
@@ -84,18 +78,17 @@ public record DeploymentStatus(
      * @param version the ID of the version that it has activated, abbreviated to 12 digits; empty if there is none or it is offline
      * @param detail the cause of a failure, drift, refusal or delay
      * @param output the last lines of its failed hook or health check
-     * @param unhealthy whether the member is {@code FAILED} only because its health check fails now, after the rollout; it is current again when the check passes
      */
     public record Member(
-            String name, MemberState state, String version, String detail, List<String> output, boolean unhealthy) {
+            String name, MemberState state, String version, String detail, List<String> output) {
         public Member {
             output = List.copyOf(output);
         }
 
-        /** Creates a member that is not marked as unhealthy. */
-        public Member(String name, MemberState state, String version, String detail, List<String> output) {
-            this(name, state, version, detail, output, false);
-        }
+        /** Returns whether the member is {@code FAILED} only because its health check fails now, after the rollout. It is current again when a check passes. */
+public boolean unhealthy() {
+return state == MemberState.FAILED && detail.startsWith("unhealthy: ");
+}
     }
 
     /**

@@ -68,8 +68,21 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
                 + "); name one with --environment");
     }
 
-    /** The deployment that a command changes. */
+    /** Parses a name in the form of {@link DeploymentStatus#name}; empty if it has no valid environment. */
+private static Optional<DeploymentKey> qualified(String name) {
+try {
+return Optional.of(DeploymentKey.decode(name)).filter(key -> !key.environment().isEmpty());
+} catch (IllegalArgumentException e) {
+return Optional.empty();
+}
+}
+
+/** The deployment that a command changes. */
     private DeploymentKey changed(String name) {
+if (name.contains("/")) {
+return qualified(name).filter(key -> isIncluded(key.environment()))
+.orElseThrow(() -> new OverlayException("there is no deployment named " + name + named.map(one -> " in the environment " + Environments.text(one)).orElse("")));
+}
         List<String> candidates = named.map(List::of).orElseGet(() -> known(name));
         if (candidates.size() > 1) {
             throw ambiguous(name);
@@ -137,7 +150,7 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
 
     @Override
     public CompletionStage<DeploymentStatus> completion(DeploymentStatus started) {
-        DeploymentKey key = new DeploymentKey(started.name(), started.environment());
+        DeploymentKey key = DeploymentKey.decode(started.name());
         return result(() ->
                 queries.poll(() -> queries.status(key, started.generation().id()), DeploymentStatus::finished));
     }
@@ -175,7 +188,7 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
 
     @Override
     public boolean isDeployed(String name) {
-        return live(context.trusted(name)).stream().anyMatch(this::isIncluded);
+        return qualified(name).map(key -> isIncluded(key.environment()) && context.trusted(key).live().isPresent()).orElseGet(() -> live(context.trusted(name)).stream().anyMatch(this::isIncluded));
     }
 
     @Override
@@ -246,8 +259,7 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
                 status.unnamedOffline(),
                 status.failures(),
                 status.settled(),
-                notes,
-                status.environment());
+                notes);
     }
 
     /** Hands a result to the application, with a refused command or invalid name as an {@link OverlayException}. */

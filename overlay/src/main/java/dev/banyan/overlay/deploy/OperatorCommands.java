@@ -135,8 +135,7 @@ final class OperatorCommands {
                                             .toList(),
                                     offline,
                                     survey.in(Report.State.REFUSED),
-                                    notes(request, build),
-                                    commands.selectorChange(request.selector()).orElse("")));
+                                    notes(request, build)));
                 }));
     }
 

@@ -79,7 +79,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 .map(one -> new DeploymentStatus.Failure(one.member(), one.wave(), one.detail(), one.output()))
                 .toList();
         return new DeploymentStatus(
-                key.name(),
+                key.encoded(),
                 generation(generation, state),
                 reason,
                 progress.turn().driver(),
@@ -89,8 +89,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 unnamed,
                 failures,
                 settled,
-                List.of(),
-                key.environment());
+                List.of());
     }
 
     static List<DeploymentGeneration> history(Ledger ledger) {
@@ -208,9 +207,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                                 DeploymentStatus.MemberState.valueOf(
                                         report.state().name()),
                                 report.version(),
-                                report.detail(),
-                                report.output(),
-                                report.is(Report.Flag.UNHEALTHY)));
+                                (report.is(Report.Flag.UNHEALTHY) ? "unhealthy: " : "") + report.detail(), report.output()));
             }
         });
         return List.copyOf(members.values());

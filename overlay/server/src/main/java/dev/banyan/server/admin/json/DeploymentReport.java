@@ -22,7 +22,7 @@ public record DeploymentReport(
         int wave,
         List<Integer> waveSizes,
         Map<DeploymentStatus.MemberState, Integer> counts,
-        List<DeploymentStatus.Member> members,
+        List<Member> members,
         List<DeploymentStatus.Failure> failures,
         List<String> notes,
         String environment) {
@@ -31,13 +31,20 @@ public record DeploymentReport(
         environment = Objects.requireNonNullElse(environment, "");
     }
 
-    public static DeploymentReport of(DeploymentStatus status) {
+    /** One member; see {@link DeploymentStatus.Member}. */
+public record Member(String name, DeploymentStatus.MemberState state, String version, String detail, List<String> output, boolean unhealthy) {
+static Member of(DeploymentStatus.Member member) {
+return new Member(member.name(), member.state(), member.version(), member.detail(), member.output(), member.unhealthy());
+}
+}
+
+public static DeploymentReport of(DeploymentStatus status) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));
         }
         return new DeploymentReport(
-                status.name(),
+                status.plainName(),
                 GenerationLine.of(status.generation()),
                 status.reason(),
                 status.driver(),
@@ -46,7 +53,7 @@ public record DeploymentReport(
                 status.wave(),
                 status.waveSizes(),
                 counts,
-                status.members(),
+                status.members().stream().map(Member::of).toList(),
                 status.failures(),
                 status.notes(),
                 status.environment());
@@ -63,7 +70,7 @@ public record DeploymentReport(
     }
 
     /** The members in a state. */
-    public List<DeploymentStatus.Member> in(DeploymentStatus.MemberState state) {
+    public List<Member> in(DeploymentStatus.MemberState state) {
         return members.stream().filter(member -> member.state() == state).toList();
     }
 }

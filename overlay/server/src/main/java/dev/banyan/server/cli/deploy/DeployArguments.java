@@ -89,12 +89,11 @@ final class DeployArguments {
                 && client.head(name)
                         .filter(head -> !head.selector().equals(String.join(",", where)))
                         .isPresent()) {
-            String change = request.plan().selectorChange();
-            if (!change.isEmpty()) {
-                confirmation.require(console, change);
-                monitor.omit(change);
-            }
-        }
+            request.plan().selectorChange().ifPresent(change -> {
+confirmation.require(console, change);
+monitor.omit(change);
+});
+}
         monitor.follow(client, request.start(), wait.limit());
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentPlan;
-import dev.banyan.overlay.DeploymentStatus.Member;
+import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.DeploymentHistory;

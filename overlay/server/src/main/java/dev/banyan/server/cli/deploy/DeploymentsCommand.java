@@ -130,7 +130,7 @@ public final class DeploymentsCommand implements Runnable {
     }
 
     private void requireIntact(DeploymentReport report) {
-        List<DeploymentStatus.Member> offline = report.in(DeploymentStatus.MemberState.OFFLINE);
+        List<DeploymentReport.Member> offline = report.in(DeploymentStatus.MemberState.OFFLINE);
         if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
             throw new CommandFailedException(report.name()
                     + " was not verified, because no target responds; check 'banyan members" + node.typed() + "'");
@@ -139,10 +139,10 @@ public final class DeploymentsCommand implements Runnable {
             console.note("banyan: " + report.name() + " was not verified on " + DeploymentText.names(offline)
                     + " (offline)");
         }
-        List<DeploymentStatus.Member> bad = DeploymentText.troubled(report);
+        List<DeploymentReport.Member> bad = DeploymentText.troubled(report);
         if (!bad.isEmpty()) {
             throw new CommandFailedException(DeploymentText.title(report)
-                    + (bad.stream().allMatch(DeploymentStatus.Member::unhealthy)
+                    + (bad.stream().allMatch(DeploymentReport.Member::unhealthy)
                             ? " is unhealthy on "
                             : " is not intact on ")
                     + DeploymentText.names(bad) + " ("

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
-import dev.banyan.overlay.DeploymentStatus.Member;
+import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
