@@ -200,6 +200,7 @@ class PackageDirectionTest {
                         "overlay.security",
                         "overlay.state..",
                         "overlay.status",
+                        "overlay.text",
                         "tree.config",
                         "tree.protocol"),
                 Part.of("overlay.release.core", "overlay.bulk.transfer"),
