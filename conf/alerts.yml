@@ -90,6 +90,17 @@ groups:
             Run "banyan deployments NAME" to see the cause. After you have fixed it, "banyan deployments NAME --repair"
             restores modified files and retries a failed hook.
 
+      - alert: BanyanDeploymentUnhealthy
+        expr: banyan_deployment_unhealthy == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The health check of {{ $labels.deployment }} fails on node {{ $labels.instance }}'
+          action: >-
+            Run "banyan deployments NAME" to see the output of the check. Nothing is restarted or rolled back
+            automatically: "banyan deployments NAME --repair" runs the hook again, and "banyan rollback NAME" restores
+            the previous version.
+
       - alert: BanyanRolloutUnfinished
         expr: max by (job, deployment) (banyan_deployment_rollout_unfinished) == 1
         for: 2h

@@ -86,6 +86,20 @@ tests:
           - { labels: '{alertname="BanyanMemoryShort", instance="a"}', value: 1 }
           - { labels: '{alertname="BanyanFilesExhausted", instance="a"}', value: 1 }
 
+  - name: one member is unhealthy for ten minutes, and another for one
+    interval: 1m
+    input_series:
+      - { series: 'banyan_deployment_unhealthy{job="banyan", instance="a", deployment="shop"}', values: '0x4 1x9 0x5' }
+      - { series: 'banyan_deployment_unhealthy{job="banyan", instance="a", deployment="blog"}', values: '0x20' }
+      - { series: 'banyan_deployment_unhealthy{job="banyan", instance="b", deployment="shop"}', values: '0x6 1 0x12' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 6m, exp_samples: [] }
+      - expr: 'sum by (alertname, instance, deployment) (ALERTS{alertstate="firing"})'
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="BanyanDeploymentUnhealthy", instance="a", deployment="shop"}', value: 1 }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 16m, exp_samples: [] }
+
   - name: one member stays behind a rollout that does not finish, and another catches up
     interval: 1m
     input_series:
