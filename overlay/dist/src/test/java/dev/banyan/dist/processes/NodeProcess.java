@@ -28,14 +28,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One node started from a config file, as an operator does; talked to through its admin interface. */
-final class NodeProcess {
+public final class NodeProcess {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** In bits per second; 14 MB take 14 s. */
     static final String SLOWLY = "8mbit";
 
     final String name;
-    final Path config;
+    public final Path config;
     private final Path directory;
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(SOON).build();
     private List<String> runner = List.of();
@@ -44,7 +44,7 @@ final class NodeProcess {
     private int lives;
 
     /** @param directory of this node alone: config, state, received files, output */
-    NodeProcess(String name, Path directory, String settings) throws IOException {
+    public NodeProcess(String name, Path directory, String settings) throws IOException {
         this.name = name;
         this.directory = Files.createDirectories(directory);
         this.config = Files.writeString(directory.resolve("node.conf"), settings);
@@ -62,7 +62,7 @@ final class NodeProcess {
     }
 
     /** Starts it, again if it ran before; returns at once. */
-    NodeProcess start() throws IOException {
+    public NodeProcess start() throws IOException {
         Files.deleteIfExists(directory.resolve("state/admin.address"));
         Path output = directory.resolve("output-" + ++lives);
         ProcessBuilder builder = CommandProcess.from(classPath, "node", "--config", config.toString());
@@ -91,7 +91,7 @@ final class NodeProcess {
     }
 
     /** Ends it without a word, as a crash does. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly();
         assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
@@ -110,7 +110,7 @@ final class NodeProcess {
         return process.exitValue();
     }
 
-    void end() {
+    public void end() {
         if (process != null && process.isAlive()) {
             process.destroyForcibly();
         }
@@ -206,7 +206,7 @@ final class NodeProcess {
     }
 
     /** Waits until it says that it is a member of its cluster, attached, and sees so many members in its tree. */
-    void awaitTreeOf(int members) {
+    public void awaitTreeOf(int members) {
         await(name + " sees a tree of " + members)
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
