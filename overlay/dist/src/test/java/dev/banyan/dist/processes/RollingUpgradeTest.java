@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "needs the builds of .ci/former-build")
 class RollingUpgradeTest {
     private static final int NODES = Integer.getInteger("banyan.nodes", 3);
-    private static final String LATEST = classPathOf("6bb74226");
+    static final String LATEST = classPathOf("6bb74226");
 
     /** The release without edge nodes, deployments and revocations. */
     private static final String FORMER = classPathOf("00ab4d57");
@@ -228,7 +228,7 @@ class RollingUpgradeTest {
         await().untilAsserted(() -> assertThat(node.output()).contains(texts));
     }
 
-    private static void restart(NodeProcess node, String build) throws Exception {
+    static void restart(NodeProcess node, String build) throws Exception {
         node.signal("TERM");
         assertThat(node.exitCode()).isZero();
         node.install(build).start();
