@@ -21,7 +21,7 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogType;
 
-/** A good and a bad rollout to 20 members, followed and controlled in the console. */
+/** Deployments, followed and controlled in the console. */
 @Tag("long")
 class DeploymentConsoleTest {
     private static final int MEMBERS = 20;
@@ -70,8 +70,35 @@ class DeploymentConsoleTest {
         return ((List<?>) found).stream().map(Object::toString).toList();
     }
 
+    private void awaitTexts(String selector, String... expected) {
+        await().untilAsserted(() -> assertThat(texts(selector)).containsExactly(expected));
+    }
+
+    private void open(DeployFleet fleet) throws IOException {
+        browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
+        browser.get(fleet.run("console", "--no-browser").out().strip());
+        click("Deployments");
+    }
+
+    private void screenshot(String name) throws IOException {
+        Files.write(
+                Files.createDirectories(Path.of("target/console")).resolve(name),
+                browser.getScreenshotAs(OutputType.BYTES));
+    }
+
     private void click(String label) {
-        By button = By.xpath("//button[.='" + label + "' and not(@hidden)]");
+        clickWithin("", label);
+    }
+
+    private void clickIn(String environment, String... labels) {
+        for (String label : labels) {
+            clickWithin("//li[h2/span[.='" + environment + "']]", label);
+        }
+    }
+
+    private void clickWithin(String parent, String label) {
+        By button = By.xpath(
+                parent + "//*[self::button or self::summary][.='" + label + "' and not(@hidden or @disabled)]");
         await(label).until(() -> !browser.findElements(button).isEmpty());
         browser.findElement(button).click();
     }
@@ -109,9 +136,7 @@ class DeploymentConsoleTest {
     void theConsoleShowsAndControlsRolloutsThatStayWithinTheirWaves() throws IOException {
         assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
         try (DeployFleet fleet = new DeployFleet(directory, MEMBERS)) {
-            browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
-            browser.get(fleet.run("console", "--no-browser").out().strip());
-            click("Deployments");
+            open(fleet);
 
             DeployFleet.Run good = fleet.deploy(build("good", "true"), WAVES);
             assertThat(good.exitCode()).as(good.toString()).isZero();
@@ -133,9 +158,7 @@ class DeploymentConsoleTest {
             assertAllRun(fleet, "good");
             assertShown(fleet, "ROLLED_BACK");
             assertThat(texts(".problems pre")).containsExactly("migrating\n<b>no such table");
-            Files.write(
-                    Files.createDirectories(Path.of("target/console")).resolve("deployment.png"),
-                    browser.getScreenshotAs(OutputType.BYTES));
+            screenshot("deployment.png");
 
             assertThat(fleet.deploy(build("next", "true"), WAVES + " --interval 1h --detach")
                             .exitCode())
@@ -152,6 +175,90 @@ class DeploymentConsoleTest {
             assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
             System.out.println(
                     "at most " + mostHooksAtOnce("good") + " hooks at once; the source sent " + copies + " copies");
+        }
+    }
+
+    /** A version that is unhealthy on member N while the file {@code down-N} exists, and logs its drains. */
+    private Path checkedBuild(String version) throws IOException {
+        Path build = build(version, "true");
+        Files.writeString(
+                build.resolve("check"),
+                "[ ! -e %s/down-$MEMBER ] || { echo 'connection refused'; exit 7; }".formatted(directory));
+        Files.writeString(build.resolve("before-switch"), "echo $MEMBER >>%s/%s.drained".formatted(directory, version));
+        return build;
+    }
+
+    @Test
+    void theConsoleShowsEnvironmentsAndUnhealthyMembersAndActsOnOneEnvironment() throws IOException {
+        assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
+        try (DeployFleet fleet = new DeployFleet(directory, 3, "before-switch")) {
+            for (String version : List.of("1", "2")) {
+                Path build = checkedBuild(version);
+                fleet.deploy(build, "--min-healthy 0s --environment default --where stage=test").assertSucceeded();
+                fleet.deploy(build, "--min-healthy 0s --environment live --where stage=live").assertSucceeded();
+            }
+            Path outage = Files.createFile(directory.resolve("down-3"));
+            open(fleet);
+
+            awaitTexts(".environment", "default", "live");
+            awaitTexts(".counts li", "1 current web-1", "1 unhealthy web-3", "1 current web-2");
+            assertThat(texts(".health")).containsExactly("", "1 unhealthy");
+            assertThat(texts(".problems pre")).containsExactly("connection refused");
+            clickIn("live", "History");
+            await().until(() -> texts(".history li").size() == 2);
+            assertThat(texts(".history li")).allMatch(line -> line.endsWith("stage=live"));
+            screenshot("environments.png");
+            Files.delete(outage);
+            awaitTexts(".counts b", "1 current", "2 current");
+
+            clickIn("live", "Roll back now", "Roll back all members of live at once, without draining?");
+            awaitTexts(".state", "succeeded", "rolled back");
+            assertThat(fleet.versions()).containsExactly("2", "1", "1");
+            await().until(() -> texts(".history li").get(0).startsWith("3: rollback to "));
+
+            clickIn("default", "Roll back", "Roll back all members?");
+            awaitTexts(".state", "rolled back", "rolled back");
+            assertThat(fleet.versions()).containsOnly("1");
+            assertThat(directory.resolve("2.drained")).hasContent("1");
+
+            clickIn("live", "Roll back");
+            assertThat(texts("[data-sure]")).containsExactly("Roll back all members of live by a further version?");
+            fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live").assertSucceeded();
+            await("the question lapses").until(() -> texts("[data-sure]").isEmpty());
+            assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
+        }
+    }
+
+    @Test
+    void theConsoleRetriesOrSkipsAMigrationWhoseOutcomeIsUnknown() throws IOException {
+        assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
+        try (DeployFleet fleet = new DeployFleet(directory, 1, "before-rollout")) {
+            Path build = build("1", "true");
+            Path runs = directory.resolve("migrations");
+            Files.writeString(build.resolve("before-rollout"), "echo ran >>" + runs + "; kill -KILL $$");
+            fleet.deploy(build, "--min-healthy 0s --environment test --where stage=test --detach").assertSucceeded();
+            open(fleet);
+            awaitTexts(".cause", "the outcome of the migration on web-1 is unknown");
+
+            // The next command gets the response of one that fails after several seconds.
+            browser.executeScript("""
+                    const real = fetch;
+                    fetch = async (path, options) => {
+                        if (options.method !== "POST") return real(path, options);
+                        fetch = real;
+                        return new Response('{"error": "refused late"}', { status: 202 });
+                    };""");
+            click("Resume");
+            await().until(() -> browser.findElement(By.tagName("body")).getText().contains("refused late"));
+
+            clickIn("test", "Retry migration", "Run the migration again?");
+            await().until(() -> Files.readAllLines(runs).size() == 2 && texts(":disabled").isEmpty());
+            clickIn("test", "Skip migration", "Continue without running it?");
+
+            awaitTexts(".state", "succeeded");
+            assertThat(fleet.versions()).containsExactly("1");
+            assertThat(runs).hasContent("ran\nran");
+            assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
         }
     }
 }
