@@ -11,6 +11,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.net.Socket;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
@@ -32,6 +35,7 @@ public final class NodeTls implements AutoCloseable {
     }
 
     private final PeerTrust trust;
+    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
 
     // The lock is held for no longer than a connection takes to begin: native contexts must not be given back
     // meanwhile.
@@ -74,6 +78,13 @@ public final class NodeTls implements AutoCloseable {
         }
         former.links().release();
         trust.trust(present().credentials().trusted());
+        watchers.forEach(Runnable::run);
+    }
+
+    /** Calls a watcher after each replacement of the credentials, on a thread that may block, until a stage completes. */
+    public void watch(Runnable watcher, CompletionStage<?> until) {
+        watchers.add(watcher);
+        var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
     }
 
     /** Which peers and signatures this node accepts. */

@@ -131,7 +131,8 @@ public final class PeerTrust {
         return proof.signs(statement) && isAnchored(proof.chain());
     }
 
-    private boolean isAnchored(List<X509Certificate> chain) {
+    /** Whether a chain leads to a trusted CA. Checks neither expiry nor revocation. */
+    public boolean isAnchored(List<X509Certificate> chain) {
         Authorities current = authorities;
         if (current.anchored().contains(chain.get(0))) {
             return true;

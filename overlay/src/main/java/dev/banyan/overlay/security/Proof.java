@@ -38,11 +38,13 @@ public final class Proof {
         return chain.get(0);
     }
 
-    List<X509Certificate> chain() {
+    /** The signer's certificate, then any intermediate CAs. */
+    public List<X509Certificate> chain() {
         return chain;
     }
 
-    boolean signs(byte[] statement) {
+    /** Whether the signer's key has signed the statement, whoever has certified that key. */
+    public boolean signs(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);
     }
 }

@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.SourceCheck;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.PeerTrust;
@@ -15,13 +16,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,15 +77,35 @@ public final class SourcePolicy {
     public Optional<TransferSignature> sign(String group, TransferHeader exact, byte[] digest) {
         return tls.filter(own -> isSigned(exact)).map(own -> {
             Signer signer = own.signer();
-            byte[] statement = Statement.of(
-                            cluster,
-                            group,
-                            exact,
-                            digest,
-                            signer.certificate().getNotAfter().toInstant())
-                    .encode();
+            byte[] statement = statement(group, exact, digest, signer);
             return new TransferSignature(statement, signer.sign(statement).encode());
         });
+    }
+
+    private byte[] statement(String group, TransferHeader exact, byte[] digest, Signer signer) {
+        return Statement.of(cluster, group, exact, digest, signer.certificate().getNotAfter().toInstant()).encode();
+    }
+
+    /**
+     * The receiver of an outgoing transfer's signatures.
+     *
+     * @param presigned the stored signature of a version that this node only supplies
+     * @param publish called on any thread
+     * @param ended completes when the transfer needs no further signature
+     */
+    public record Outgoing(Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
+
+    /** Publishes the signature of a transfer of this node, and another one whenever this node's CA is not that of the last. */
+    public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
+        Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, exact, digest));
+        first.ifPresent(transfer.publish());
+        if (first.isPresent() && tls.isPresent()) {
+            NodeTls own = tls.get();
+            byte[] statement = transfer.presigned().isPresent() ? statement(group, exact, digest, own.signer()) : first.get().statement();
+            SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
+            own.watch(renewal, transfer.ended());
+            Callbacks.POOL.execute(renewal);
+        }
     }
 
     /** Returns why this node does not accept a file, release, rollback or dry run from the source that its header names. */
@@ -101,12 +127,16 @@ public final class SourcePolicy {
                 : Optional.empty();
     }
 
+    private record Accepted(TransferSignature signature, SignedOrders.Verified verified) {}
+
     /** The verification of one transfer. */
     public final class Verification implements SourceCheck {
         private final String group;
         private final TransferHeader header;
         private final BooleanSupplier isRepeat;
-        private final CompletableFuture<Optional<TransferSignature>> signature = new CompletableFuture<>();
+        private final Set<TransferSignature> signatures = new CopyOnWriteArraySet<>();
+        private final CompletableFuture<Boolean> decidable = new CompletableFuture<>();
+        private volatile boolean isAwaited;
         private volatile Optional<TransferSignature> release = Optional.empty();
         private volatile boolean isVerified;
 
@@ -116,9 +146,20 @@ public final class SourcePolicy {
             this.isRepeat = isRepeat;
         }
 
-        /** The signature has arrived. */
+        /** A signature has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
         public void signed(TransferSignature received) {
-            signature.complete(Optional.of(received));
+            if (signatures.add(received) && isAwaited && !isOfUntrustedAuthority(received)) {
+                decidable.complete(true);
+            }
+        }
+
+        /** Such a signature is no reason to reject the transfer yet, because its successor may be on its way. */
+        private boolean isOfUntrustedAuthority(TransferSignature signature) {
+            try {
+                return !tls.orElseThrow().trust().isAnchored(Proof.decode(signature.proof()).chain());
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
         }
 
         /** Whether {@link #commit} has found the signature valid. */
@@ -133,8 +174,11 @@ public final class SourcePolicy {
 
         @Override
         public CompletableFuture<?> ready() {
-            return signature.completeOnTimeout(
-                    Optional.empty(), settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            isAwaited = true;
+            if (!signatures.stream().allMatch(this::isOfUntrustedAuthority)) {
+                decidable.complete(true);
+            }
+            return decidable.completeOnTimeout(false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** Whether a transfer without content is authentic. Call after {@link #ready} has completed. Blocks briefly. */
@@ -149,15 +193,16 @@ public final class SourcePolicy {
 
         @Override
         public void commit(TransferHeader exact, byte[] digest, Step step) throws StoreException {
-            SignedOrders.Verified verified;
+            Accepted accepted;
             try {
-                verified = verify(exact, digest);
+                accepted = verify(exact, digest);
             } catch (StoreException e) {
                 LOG.warn("{} ({}): {}", header.fileName(), header.id(), e.getMessage());
                 throw e;
             }
             isVerified = true;
-            release = signature.join().filter(known -> verified.statement().isRelease());
+            SignedOrders.Verified verified = accepted.verified();
+            release = Optional.of(accepted.signature()).filter(known -> verified.statement().isRelease());
             if (header.kind().isRequestedCopy()) {
                 step.run();
             } else {
@@ -169,14 +214,25 @@ public final class SourcePolicy {
             }
         }
 
-        private SignedOrders.Verified verify(TransferHeader exact, byte[] digest) throws StoreException {
-            TransferSignature received = signature
-                    .join()
-                    .orElseThrow(
-                            () -> rejected(
-                                    "no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
-                                            + header.source().name()
-                                            + " or a relay runs an earlier release, or a relay withholds it (banyan.receive.require-signature)"));
+        /** One valid signature is enough. Otherwise, the first one from a trusted CA gives the reason. */
+        private Accepted verify(TransferHeader exact, byte[] digest) throws StoreException {
+            List<StoreException> failures = new ArrayList<>();
+            for (TransferSignature signature : signatures.stream().sorted(Comparator.comparing(this::isOfUntrustedAuthority)).toList()) {
+                try {
+                    return new Accepted(signature, verify(signature, exact, digest));
+                } catch (StoreException e) {
+                    failures.add(e);
+                }
+            }
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
+            }
+            throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
+                    + header.source().name()
+                    + " or a relay runs an earlier release, or a relay withholds it (banyan.receive.require-signature)");
+        }
+
+        private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest) throws StoreException {
             Statement signed;
             Proof proof;
             try {

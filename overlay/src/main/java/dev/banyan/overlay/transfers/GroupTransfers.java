@@ -437,9 +437,9 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         @Override
         public void digested(TransferHeader exact, byte[] digest) {
-            presigned
-                    .or(() -> wiring.sources().sign(group.name(), exact, digest))
-                    .ifPresent(signature -> pass((coordinator, now) -> coordinator.signed(now, id, signature)));
+            SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
+                    presigned, signature -> pass((coordinator, now) -> coordinator.signed(now, id, signature)), closed);
+            wiring.sources().keepSigned(group.name(), exact, digest, outgoing);
         }
 
         @Override

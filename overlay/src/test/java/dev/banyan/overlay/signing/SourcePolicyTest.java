@@ -1,5 +1,6 @@
 package dev.banyan.overlay.signing;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +128,25 @@ class SourcePolicyTest {
                         build, header(1, 1, new RecipientSet(List.of("canary"))), header(1, 1, RecipientSet.ALL)))
                 .hasMessageContaining("recipient list");
         receive(build, selection, selection.to(announced.plus("web")));
+        assertThat(commits).isEqualTo(1);
+    }
+
+    @Test
+    void aSignatureFromARemovedCaWaitsForItsSuccessorAndIsRejectedWithoutOne() throws Exception {
+        TransferHeader header = header(1, 1, RecipientSet.ALL);
+        TransferSignature former = policy(new TestAuthority(directory, "removed").tls("build", "jdk")).sign("g", header, DIGEST).orElseThrow();
+        SourceSettings patient = new SourceSettings(true, List.of(), List.of(), Duration.ofHours(1));
+        SourcePolicy.Verification check = new SourcePolicy(patient, "c", Optional.of(web), Optional.empty(), () -> now)
+                .verification("g", header, () -> false).orElseThrow();
+
+        check.signed(former);
+        CompletableFuture<?> ready = check.ready();
+        assertThat(ready).isNotDone();
+        assertThatThrownBy(() -> check.commit(header, DIGEST, () -> commits++)).hasMessageContaining("does not trust");
+
+        policy(authority.tls("build", "jdk")).keepSigned("g", header, DIGEST, new SourcePolicy.Outgoing(Optional.of(former), check::signed, ready));
+        assertThat(ready).succeedsWithin(SOON);
+        check.commit(header, DIGEST, () -> commits++);
         assertThat(commits).isEqualTo(1);
     }
 }

@@ -295,10 +295,10 @@ final class Lifecycle {
         }
     }
 
-    /** Records and relays the first signature of a transfer. */
+    /** Records and relays a new signature. It never displaces an earlier one, because it is not verified here. */
     void signed(TransferRecord transfer, TransferSignature signature, @Nullable NodeId saidBy) {
-        if (transfer.signature.isEmpty()) {
-            transfer.signature = Optional.of(signature);
+        if (transfer.signatures.size() < TransferSignature.PER_TRANSFER_MAX && !transfer.signatures.contains(signature)) {
+            transfer.signatures.add(0, signature);
             neighbourhood.passOn(new TransferMessage.Signed(transfer.header.id(), signature), saidBy);
             tellSignature(transfer);
         }
@@ -306,7 +306,7 @@ final class Lifecycle {
 
     private void tellSignature(TransferRecord transfer) {
         if (transfer.takesPart && !transfer.isSource) {
-            transfer.signature.ifPresent(
+            transfer.signatures.forEach(
                     signature -> effects.accept(new CoordinatorEffect.Signed(transfer.header.id(), signature)));
         }
     }

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,8 +97,8 @@ final class TransferRecord {
     /** The part in the trace of whoever told this node of the transfer. The shell of a node that has one itself names that instead. */
     Optional<String> trace = Optional.empty();
 
-    /** The first signature that this node has received. The recipient verifies it; relays do not. */
-    Optional<TransferSignature> signature = Optional.empty();
+    /** The last received first, because a node of an earlier release keeps only one. The recipient verifies them; relays do not. */
+    final List<TransferSignature> signatures = new ArrayList<>();
 
     /** What was last announced. */
     private boolean announcedSourceBelow;
@@ -226,7 +227,7 @@ final class TransferRecord {
                 peer,
                 new TransferMessage.Announce(
                         header.announced(), announcedSourceBelow, results.hasFile(), limit, content, trace));
-        signature.ifPresent(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
+        signatures.forEach(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
         if (content.isPresent()) {
             inlinePeers.add(peer);
         }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Never modified; equals and hashCode compare the contents.
 public record TransferSignature(byte[] statement, byte[] proof) {
+    /** Maximum number of signatures that a member keeps for one transfer. Its source adds one whenever it moves to another CA. */
+    public static final int PER_TRANSFER_MAX = 4;
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof TransferSignature that
